@@ -119,7 +119,7 @@ type Agency struct {
 	// MinorFacts The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list.
 	MinorFacts []string `json:"minorFacts,omitzero"`
 
-	// MovedBy If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners.
+	// MovedBy Who may move or cancel a wedding. By default, the planner and the couple may, and suppliers propose it. With api, the couple propose it too. With anyone, suppliers decide the date, time, place and status themselves.
 	MovedBy string `json:"movedBy,omitzero"`
 
 	// Name The planner's or agency's name.
@@ -142,7 +142,7 @@ type Agency struct {
 	// ReplyTo The address that gets the replies to an agency's mails. They then do not appear in wedsync.
 	ReplyTo string `json:"replyTo,omitzero"`
 
-	// TimeZone The time zone that is suggested for new weddings, and assumed by imports.
+	// TimeZone The time zone of new weddings, unless they state another.
 	TimeZone string `json:"timeZone,omitzero"`
 
 	// URL The public URL, like portal.url.
@@ -515,7 +515,7 @@ type ContactChange struct {
 
 // ContactImport defines model for ContactImport.
 type ContactImport struct {
-	// Checked A person checks the notes, so a file that is not Unicode may be read as Windows-1252.
+	// Checked It has no effect.
 	Checked bool `json:"checked,omitzero"`
 
 	// Columns Corrects the field of columns, by title or by a position such as #C. An empty field skips the column.
@@ -524,7 +524,7 @@ type ContactImport struct {
 	// DryRun Reports what would happen, without changing anything.
 	DryRun bool `json:"dryRun,omitzero"`
 
-	// Encoding The code page of a CSV file that is not Unicode.
+	// Encoding The code page of a file that is not Unicode, such as windows-1252. Such a file requires it.
 	Encoding string `json:"encoding,omitzero"`
 
 	// File A CSV, Excel or vCard file.
@@ -893,12 +893,27 @@ type FileColumn struct {
 	Title   string   `json:"title,omitzero"`
 }
 
+// FileEncoding defines model for FileEncoding.
+type FileEncoding struct {
+	// Name The value for the request's encoding.
+	Name string `json:"name"`
+
+	// Region Where the encoding is used.
+	Region string `json:"region"`
+
+	// Sample Some of the file's words in this encoding.
+	Sample string `json:"sample"`
+}
+
 // FileLayout defines model for FileLayout.
 type FileLayout struct {
 	Columns []FileColumn `json:"columns,omitzero"`
 
 	// Confirmed An earlier import has confirmed these columns with these fields.
 	Confirmed bool `json:"confirmed"`
+
+	// Encodings The encodings to choose from, if the file is not Unicode.
+	Encodings []FileEncoding `json:"encodings,omitzero"`
 
 	// Lines The beginning of each row's text, by line.
 	Lines map[string]string `json:"lines,omitzero"`
@@ -958,7 +973,7 @@ type Receipt struct {
 	// Settled True if no delivery is pending, and no update about the event's change is due.
 	Settled bool `json:"settled,omitzero"`
 
-	// Warnings Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway.
+	// Warnings The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values.
 	Warnings []string `json:"warnings,omitzero"`
 }
 
@@ -1082,7 +1097,7 @@ type Import struct {
 	// Basic Reads a table with ids and one wedding in each row. Suppliers are ignored, and no layout or estimate is interpreted.
 	Basic bool `json:"basic,omitzero"`
 
-	// Checked A person checks the notes, so a file that is not Unicode may be read as Windows-1252, and the rows and cells that have mistakes are left out unless the answer to mistakes is stop.
+	// Checked A person checks the notes, so the rows and cells that have mistakes are left out unless the answer to mistakes is stop.
 	Checked bool `json:"checked,omitzero"`
 
 	// Columns Corrects the field of columns, by title or by a position such as #C. An empty field skips the column. A finished import remembers them for files with similar titles.
@@ -1094,7 +1109,7 @@ type Import struct {
 	// DryRun Reports what would happen, without changing anything.
 	DryRun bool `json:"dryRun,omitzero"`
 
-	// Encoding The code page of a CSV file that is not Unicode.
+	// Encoding The code page of a file that is not Unicode, such as windows-1252. Such a file requires it.
 	Encoding string `json:"encoding,omitzero"`
 
 	// Exact Ignores the columns that only their values or a part of their title identify, except for statuses.
@@ -1284,7 +1299,7 @@ type Incident struct {
 	// Integrations The number of affected integrations.
 	Integrations int `json:"integrations"`
 
-	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
+	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late. setup: a setting needs an admin's attention.
 	Kind string `json:"kind"`
 
 	// Next The day of the next affected wedding, according to its events: a date, or a time with its UTC offset.
@@ -1416,23 +1431,23 @@ type IntegrationSummary struct {
 
 // Intent defines model for Intent.
 type Intent struct {
-	Approved  bool              `json:"approved,omitzero"`
-	Aside     bool              `json:"aside,omitzero"`
-	ChangedBy string            `json:"changedBy,omitzero"`
-	Combine   bool              `json:"combine,omitzero"`
-	Confirm   *Audience         `json:"confirm,omitzero"`
-	Covering  bool              `json:"covering,omitzero"`
-	Declared  bool              `json:"declared,omitzero"`
-	Derived   bool              `json:"derived,omitzero"`
-	Guest     bool              `json:"guest,omitzero"`
-	Items     map[string]string `json:"items,omitzero"`
-	Person    string            `json:"person,omitzero"`
-	Proposes  map[string]string `json:"proposes,omitzero"`
-	Relay     *Relay            `json:"relay,omitzero"`
-	Repeats   map[string]string `json:"repeats,omitzero"`
-	Silent    bool              `json:"silent,omitzero"`
-	Together  bool              `json:"together,omitzero"`
-	Wedding   string            `json:"wedding,omitzero"`
+	Approved   bool              `json:"approved,omitzero"`
+	ChangedBy  string            `json:"changedBy,omitzero"`
+	Combine    bool              `json:"combine,omitzero"`
+	Confirm    *Audience         `json:"confirm,omitzero"`
+	Covering   bool              `json:"covering,omitzero"`
+	Declared   bool              `json:"declared,omitzero"`
+	Derived    bool              `json:"derived,omitzero"`
+	Items      map[string]string `json:"items,omitzero"`
+	Person     string            `json:"person,omitzero"`
+	Problems   map[string]string `json:"problems,omitzero"`
+	Proposes   map[string]string `json:"proposes,omitzero"`
+	Relay      *Relay            `json:"relay,omitzero"`
+	Repeats    map[string]string `json:"repeats,omitzero"`
+	Silent     bool              `json:"silent,omitzero"`
+	Submission string            `json:"submission,omitzero"`
+	Together   bool              `json:"together,omitzero"`
+	Wedding    string            `json:"wedding,omitzero"`
 }
 
 // InvitedPerson defines model for InvitedPerson.
@@ -2650,7 +2665,7 @@ type Result struct {
 	Error *Problem `json:"error,omitzero"`
 	ID    string   `json:"id,omitzero"`
 
-	// Warnings Fields of the payload that are probably misnamed or change the wedding only because weddings.strict is off, and bookings without effect. The event is published anyway.
+	// Warnings The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values.
 	Warnings []string `json:"warnings,omitzero"`
 }
 
@@ -2989,7 +3004,7 @@ type SettingsPatch struct {
 	// MinorFacts The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list.
 	MinorFacts Nullable[[]string] `json:"minorFacts,omitzero"`
 
-	// MovedBy If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners.
+	// MovedBy Who may move or cancel a wedding. By default, the planner and the couple may, and suppliers propose it. With api, the couple propose it too. With anyone, suppliers decide the date, time, place and status themselves.
 	MovedBy *string `json:"movedBy,omitzero"`
 
 	// Name The planner's or agency's name.
@@ -3012,7 +3027,7 @@ type SettingsPatch struct {
 	// ReplyTo The address that gets the replies to an agency's mails. They then do not appear in wedsync.
 	ReplyTo *string `json:"replyTo,omitzero"`
 
-	// TimeZone The time zone that is suggested for new weddings, and assumed by imports.
+	// TimeZone The time zone of new weddings, unless they state another.
 	TimeZone *string `json:"timeZone,omitzero"`
 
 	// URL The public URL, like portal.url.
@@ -3058,7 +3073,7 @@ type Setup struct {
 	// MinorFacts The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list.
 	MinorFacts []string `json:"minorFacts,omitzero"`
 
-	// MovedBy If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners.
+	// MovedBy Who may move or cancel a wedding. By default, the planner and the couple may, and suppliers propose it. With api, the couple propose it too. With anyone, suppliers decide the date, time, place and status themselves.
 	MovedBy string `json:"movedBy,omitzero"`
 
 	// Name The planner's or agency's name.
@@ -3081,7 +3096,7 @@ type Setup struct {
 	// ReplyTo The address that gets the replies to an agency's mails. They then do not appear in wedsync.
 	ReplyTo string `json:"replyTo,omitzero"`
 
-	// TimeZone The time zone that is suggested for new weddings, and assumed by imports.
+	// TimeZone The time zone of new weddings, unless they state another.
 	TimeZone string `json:"timeZone,omitzero"`
 
 	// Unheard Set while the replies to mails may not arrive.
@@ -3148,34 +3163,6 @@ type StreamStatus struct {
 	MaxBytes uint64 `json:"maxBytes"`
 	Messages uint64 `json:"messages"`
 	Name     string `json:"name"`
-}
-
-// StrictFinding defines model for StrictFinding.
-type StrictFinding struct {
-	// Fields The payload fields that the events have set. It is empty if they have only added a participant.
-	Fields []string `json:"fields,omitzero"`
-
-	// LastSeen To the minute.
-	LastSeen time.Time `json:"lastSeen"`
-
-	// Reason type: the type is not declared with statesFacts. token: a client spoke for the couple although its token neither names them nor may publish on their update channel.
-	Reason string `json:"reason"`
-
-	// Sources Any of api, client and webhook. The outbox counts as api.
-	Sources []string `json:"sources"`
-	Type    string   `json:"type"`
-}
-
-// StrictReport defines model for StrictReport.
-type StrictReport struct {
-	// Full True if the list has no room for further types. Clear it to see them.
-	Full bool `json:"full,omitzero"`
-
-	// Items What the setting would have kept from changing a wedding, on any node since the list was last cleared.
-	Items []StrictFinding `json:"items"`
-
-	// Strict Whether the node that has responded has weddings.strict on.
-	Strict bool `json:"strict"`
 }
 
 // Summary defines model for Summary.
@@ -3250,8 +3237,9 @@ type EventType struct {
 	// BuiltIn True if the type is built in and has not been overridden. Ignored in requests.
 	BuiltIn bool `json:"builtIn,omitzero"`
 
-	// Check Rejects events from clients and the API whose payload does not match the schema. Vendor webhooks are not validated.
-	Check bool `json:"check,omitzero"`
+	// Check Has no effect, and must not be false. Omitted in responses.
+	// Deprecated: this property has been marked as deprecated upstream, but no `x-deprecated-reason` was set
+	Check *bool `json:"check,omitzero"`
 
 	// Description Describes when the event is published.
 	Description string `json:"description,omitzero"`
@@ -3262,10 +3250,10 @@ type EventType struct {
 	// Name Such as invoice.paid. In a request, it must match the name in the path.
 	Name string `json:"name,omitzero"`
 
-	// Schema The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed.
+	// Schema The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. Events from clients and the API are rejected unless they match it. Vendor webhooks are not validated.
 	Schema any `json:"schema,omitzero"`
 
-	// StatesFacts Lets events of this type change a wedding's facts, even with weddings.strict. The built-in updates, such as timeline.updated, always do.
+	// StatesFacts Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do.
 	StatesFacts bool `json:"statesFacts,omitzero"`
 
 	// Title A display name.
@@ -3641,13 +3629,16 @@ type WeddingPatch struct {
 	// Note The planner's own words. They are added to the messages about the change.
 	Note string `json:"note,omitzero"`
 
+	// Past Confirms that an upcoming wedding moves to a day in the past. It requires a planner's API key.
+	Past bool `json:"past,omitzero"`
+
 	// Place The venue. null clears it.
 	Place Nullable[string] `json:"place,omitzero"`
 
 	// Room The room at the venue. null clears it.
 	Room Nullable[string] `json:"room,omitzero"`
 
-	// Schedule Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces the whole schedule, except that a supplier's list adds to it. Entries are matched to items by id, or else by title. null clears it.
+	// Schedule Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces its sender's earlier list, and leaves the planner's items. Entries are matched to items by id, or else by title. null clears it.
 	Schedule Nullable[[]any] `json:"schedule,omitzero"`
 
 	// SetupTime When suppliers can set up, in the same format as start. It follows the start when the date moves. null clears it.
@@ -4842,12 +4833,6 @@ type SLOSeriesParams struct {
 	Key string `form:"key" json:"key,omitzero"`
 }
 
-// ClearStrictReportParams defines parameters for ClearStrictReport.
-type ClearStrictReportParams struct {
-	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
-	IdempotencyKey string `json:"Idempotency-Key,omitzero"`
-}
-
 // SummaryParams defines parameters for Summary.
 type SummaryParams struct {
 	// Since An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data.
@@ -5065,7 +5050,7 @@ type MergeWeddingParams struct {
 
 // DeleteParticipantParams defines parameters for DeleteParticipant.
 type DeleteParticipantParams struct {
-	// Notify Whether the participant is told, and their invitation withdrawn. Default: true if they were kept up to date.
+	// Notify Whether the participant is told, and their invitation withdrawn. Default: true, unless they were added with notify=false.
 	Notify *bool `form:"notify" json:"notify,omitzero"`
 
 	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
@@ -5077,7 +5062,7 @@ type DeleteParticipantParams struct {
 
 // PutParticipantParams defines parameters for PutParticipant.
 type PutParticipantParams struct {
-	// Notify Whether the participant is sent an introduction, and from then on whatever they lack. Default: true if the body has email or mobile; otherwise the previous choice, or else the setting weddings.notify.
+	// Notify Whether the participant is sent an introduction, and from then on whatever they lack. Default: true. An earlier false stays, unless the body has email or mobile.
 	Notify *bool `form:"notify" json:"notify,omitzero"`
 
 	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
@@ -5290,7 +5275,7 @@ func (o Operations) EraseAgency(ctx context.Context, id string, body EraseAgency
 
 // GetAttention calls GET /api/attention.
 //
-// List what needs the planner, whatever its date. These are declines, unread questions and replies, people who cannot be reached, vacancies, and disputes about a date. It requires a planner's API key: one for all owners, or an agency's.
+// List what needs the planner, whatever its date. These are declines, unread questions and replies, people who cannot be reached or have missed a change, vacancies, too many guests, and disputes about a date. It requires a planner's API key: one for all owners, or an agency's.
 func (o Operations) GetAttention(ctx context.Context, params *GetAttentionParams) (result Attention, err error) {
 	r := request{method: "GET", route: "/api/attention", params: params}
 	err = o.perform(ctx, r, &result)
@@ -5338,7 +5323,7 @@ func (o Operations) Presence(ctx context.Context, name string, params *PresenceP
 
 // Publish calls POST /api/channels/{name}/publish.
 //
-// Publish an event. Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, another event with the same id on the same channel is reported as a duplicate.
+// Publish an event. Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, a repeat on the same channel is reported as a duplicate, and a different event with that id is refused with id_reused.
 func (o Operations) Publish(ctx context.Context, name string, body Publication, params *PublishParams) (result Receipt, err error) {
 	r := request{method: "POST", route: "/api/channels/{name}/publish", params: params, ids: []any{name}, body: body}
 	err = o.perform(ctx, r, &result)
@@ -6227,26 +6212,6 @@ func (o Operations) Status(ctx context.Context, params *StatusParams) (result No
 	return result, err
 }
 
-// ClearStrictReport calls DELETE /api/strict-report.
-//
-// Clear the list of event types that weddings.strict would affect.
-func (o Operations) ClearStrictReport(ctx context.Context, params *ClearStrictReportParams) error {
-	r := request{method: "DELETE", route: "/api/strict-report", params: params}
-	return o.perform(ctx, r, nil)
-}
-
-// GetStrictReportParams defines parameters for GetStrictReport.
-type GetStrictReportParams struct{}
-
-// GetStrictReport calls GET /api/strict-report.
-//
-// List the event types that weddings.strict would keep from changing weddings.
-func (o Operations) GetStrictReport(ctx context.Context, params *GetStrictReportParams) (result StrictReport, err error) {
-	r := request{method: "GET", route: "/api/strict-report", params: params}
-	err = o.perform(ctx, r, &result)
-	return result, err
-}
-
 // Summary calls GET /api/summary.
 //
 // Summarize deliveries by integration.
@@ -6549,7 +6514,7 @@ func (o Operations) GetParticipants(ctx context.Context, id string, params *GetP
 
 // DeleteParticipant calls DELETE /api/weddings/{id}/participants/{participant}.
 //
-// Remove a participant. The supplier becomes a participant again if the product later publishes the wedding's facts on the supplier's channel, in an update such as timeline.updated or booking.confirmed. A cancellation, a note, an event from before the removal, and an event from a supplier or the couple do not have that effect. It requires a planner's API key: one for all owners, or an agency's.
+// Remove a participant. The supplier becomes a participant again only by being added, or if the product later publishes booking.confirmed for the supplier. It requires a planner's API key: one for all owners, or an agency's.
 func (o Operations) DeleteParticipant(ctx context.Context, id string, participant string, params *DeleteParticipantParams) error {
 	r := request{method: "DELETE", route: "/api/weddings/{id}/participants/{participant}", params: params, ids: []any{id, participant}}
 	return o.perform(ctx, r, nil)
@@ -6569,7 +6534,7 @@ func (o Operations) GetParticipant(ctx context.Context, id string, participant s
 
 // PutParticipant calls PUT /api/weddings/{id}/participants/{participant}.
 //
-// Add or update a participant. Lets the supplier see and change the wedding, which is created if there is none. No event is published on the supplier's channel. It requires a planner's API key: one for all owners, or an agency's.
+// Add or update a participant. Lets the supplier see the wedding, which must exist. No event is published on the supplier's channel. It requires a planner's API key: one for all owners, or an agency's.
 func (o Operations) PutParticipant(ctx context.Context, id string, participant string, body Participant, params *PutParticipantParams) (result Participant, err error) {
 	r := request{method: "PUT", route: "/api/weddings/{id}/participants/{participant}", params: params, ids: []any{id, participant}, body: body}
 	err = o.perform(ctx, r, &result)
@@ -6599,7 +6564,7 @@ func (o Operations) PutRecipientAddress(ctx context.Context, id string, row stri
 
 // AskRecipient calls POST /api/weddings/{id}/recipients/{row}/ask.
 //
-// Ask a participant again. Sends the current facts now, even if reminders are off. The row can also be a system's. It requires a planner's API key: one for all owners, or an agency's.
+// Ask a participant again. Sends the current facts now, even if reminders are off. The row can also be a system's or the couple's. It requires a planner's API key: one for all owners, or an agency's.
 func (o Operations) AskRecipient(ctx context.Context, id string, row string, params *AskRecipientParams) (result Recipient, err error) {
 	r := request{method: "POST", route: "/api/weddings/{id}/recipients/{row}/ask", params: params, ids: []any{id, row}}
 	err = o.perform(ctx, r, &result)

@@ -111,7 +111,7 @@ export interface paths {
         };
         /**
          * List what needs the planner, whatever its date
-         * @description These are declines, unread questions and replies, people who cannot be reached, vacancies, and disputes about a date. It requires a planner's API key: one for all owners, or an agency's.
+         * @description These are declines, unread questions and replies, people who cannot be reached or have missed a change, vacancies, too many guests, and disputes about a date. It requires a planner's API key: one for all owners, or an agency's.
          */
         get: operations["get-attention"];
         put?: never;
@@ -210,7 +210,7 @@ export interface paths {
         put?: never;
         /**
          * Publish an event
-         * @description Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, another event with the same id on the same channel is reported as a duplicate.
+         * @description Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, a repeat on the same channel is reported as a duplicate, and a different event with that id is refused with id_reused.
          */
         post: operations["publish"];
         delete?: never;
@@ -1603,24 +1603,6 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/api/strict-report": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List the event types that weddings.strict would keep from changing weddings */
-        get: operations["get-strict-report"];
-        put?: never;
-        post?: never;
-        /** Clear the list of event types that weddings.strict would affect */
-        delete: operations["clear-strict-report"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
     "/api/summary": {
         parameters: {
             query?: never;
@@ -2088,13 +2070,13 @@ export interface paths {
         get: operations["get-participant"];
         /**
          * Add or update a participant
-         * @description Lets the supplier see and change the wedding, which is created if there is none. No event is published on the supplier's channel. It requires a planner's API key: one for all owners, or an agency's.
+         * @description Lets the supplier see the wedding, which must exist. No event is published on the supplier's channel. It requires a planner's API key: one for all owners, or an agency's.
          */
         put: operations["put-participant"];
         post?: never;
         /**
          * Remove a participant
-         * @description The supplier becomes a participant again if the product later publishes the wedding's facts on the supplier's channel, in an update such as timeline.updated or booking.confirmed. A cancellation, a note, an event from before the removal, and an event from a supplier or the couple do not have that effect. It requires a planner's API key: one for all owners, or an agency's.
+         * @description The supplier becomes a participant again only by being added, or if the product later publishes booking.confirmed for the supplier. It requires a planner's API key: one for all owners, or an agency's.
          */
         delete: operations["delete-participant"];
         options?: never;
@@ -2153,7 +2135,7 @@ export interface paths {
         put?: never;
         /**
          * Ask a participant again
-         * @description Sends the current facts now, even if reminders are off. The row can also be a system's. It requires a planner's API key: one for all owners, or an agency's.
+         * @description Sends the current facts now, even if reminders are off. The row can also be a system's or the couple's. It requires a planner's API key: one for all owners, or an agency's.
          */
         post: operations["ask-recipient"];
         delete?: never;
@@ -2491,7 +2473,7 @@ export interface components {
             messagesPerDay?: number;
             /** @description The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list. */
             minorFacts?: string[];
-            /** @description If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners. */
+            /** @description Who may move or cancel a wedding. By default, the planner and the couple may, and suppliers propose it. With api, the couple propose it too. With anyone, suppliers decide the date, time, place and status themselves. */
             movedBy?: string;
             /** @description The planner's or agency's name. */
             name?: string;
@@ -2508,7 +2490,7 @@ export interface components {
             reminders?: boolean;
             /** @description The address that gets the replies to an agency's mails. They then do not appear in wedsync. */
             replyTo?: string;
-            /** @description The time zone that is suggested for new weddings, and assumed by imports. */
+            /** @description The time zone of new weddings, unless they state another. */
             timeZone?: string;
             /** @description The public URL, like portal.url. */
             url?: string;
@@ -2764,6 +2746,8 @@ export interface components {
             notified?: components["schemas"]["NotifiedRecipient"][];
             /** @description In a planner's dry run, those whom confirm can ask or spare. */
             optional?: string[];
+            /** @description In a dry run, the change moves an upcoming wedding to a day in the past. */
+            past?: boolean;
             /** @description The change is published, but could not be saved yet, so reading the wedding shows the old values for now. */
             pending?: boolean;
             place?: string;
@@ -2773,7 +2757,7 @@ export interface components {
             postponedFrom?: string;
             /** @description Unreadable values, unlikely dates, and whatever a limit has left out. Only for callers that are not bound to an owner. */
             problems?: components["schemas"]["WeddingProblem"][];
-            /** @description The facts that were not changed, such as start or item:set-up, because weddings.factOwners gives them to another source. The planner is asked to accept their new values. */
+            /** @description The facts that were not changed, such as start or item:set-up, because the sender may only propose them. The planner is asked to accept their new values. */
             proposed?: string[];
             /** @description In a planner's dry run, what the change means for each supplier. */
             review?: components["schemas"]["WeddingReviewRow"][];
@@ -2959,7 +2943,7 @@ export interface components {
             timeZone?: string;
         };
         ContactImport: {
-            /** @description A person checks the notes, so a file that is not Unicode may be read as Windows-1252. */
+            /** @description It has no effect. */
             checked?: boolean;
             /** @description Corrects the field of columns, by title or by a position such as #C. An empty field skips the column. */
             columns?: {
@@ -2967,7 +2951,7 @@ export interface components {
             };
             /** @description Reports what would happen, without changing anything. */
             dryRun?: boolean;
-            /** @description The code page of a CSV file that is not Unicode. */
+            /** @description The code page of a file that is not Unicode, such as windows-1252. Such a file requires it. */
             encoding?: string;
             /** @description A CSV, Excel or vCard file. */
             file: string;
@@ -3306,10 +3290,20 @@ export interface components {
             samples?: string[];
             title?: string;
         };
+        FileEncoding: {
+            /** @description The value for the request's encoding. */
+            name: string;
+            /** @description Where the encoding is used. */
+            region: string;
+            /** @description Some of the file's words in this encoding. */
+            sample: string;
+        };
         FileLayout: {
             columns?: components["schemas"]["FileColumn"][];
             /** @description An earlier import has confirmed these columns with these fields. */
             confirmed: boolean;
+            /** @description The encodings to choose from, if the file is not Unicode. */
+            encodings?: components["schemas"]["FileEncoding"][];
             /** @description The beginning of each row's text, by line. */
             lines?: {
                 [key: string]: string;
@@ -3367,7 +3361,7 @@ export interface components {
             seq: number;
             /** @description True if no delivery is pending, and no update about the event's change is due. */
             settled?: boolean;
-            /** @description Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway. */
+            /** @description The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values. */
             warnings?: string[];
         };
         FoundChannel: {
@@ -3510,7 +3504,7 @@ export interface components {
             };
             /** @description Reads a table with ids and one wedding in each row. Suppliers are ignored, and no layout or estimate is interpreted. */
             basic?: boolean;
-            /** @description A person checks the notes, so a file that is not Unicode may be read as Windows-1252, and the rows and cells that have mistakes are left out unless the answer to mistakes is stop. */
+            /** @description A person checks the notes, so the rows and cells that have mistakes are left out unless the answer to mistakes is stop. */
             checked?: boolean;
             /** @description Corrects the field of columns, by title or by a position such as #C. An empty field skips the column. A finished import remembers them for files with similar titles. */
             columns?: {
@@ -3520,7 +3514,7 @@ export interface components {
             dates?: string;
             /** @description Reports what would happen, without changing anything. */
             dryRun?: boolean;
-            /** @description The code page of a CSV file that is not Unicode. */
+            /** @description The code page of a file that is not Unicode, such as windows-1252. Such a file requires it. */
             encoding?: string;
             /** @description Ignores the columns that only their values or a part of their title identify, except for statuses. */
             exact?: boolean;
@@ -3685,10 +3679,10 @@ export interface components {
              */
             integrations: number;
             /**
-             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
+             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late. setup: a setting needs an admin's attention.
              * @enum {string}
              */
-            kind: "log" | "down" | "refused" | "failing" | "late" | "ceiling" | "node" | "full" | "unapplied" | "outbox" | "jobs" | "loop" | "behind";
+            kind: "log" | "down" | "refused" | "failing" | "late" | "ceiling" | "node" | "full" | "unapplied" | "outbox" | "jobs" | "loop" | "behind" | "setup";
             /** @description The day of the next affected wedding, according to its events: a date, or a time with its UTC offset. */
             next?: string;
             /** Format: date-time */
@@ -3827,18 +3821,19 @@ export interface components {
         };
         Intent: {
             approved?: boolean;
-            aside?: boolean;
             changedBy?: string;
             combine?: boolean;
             confirm?: components["schemas"]["Audience"];
             covering?: boolean;
             declared?: boolean;
             derived?: boolean;
-            guest?: boolean;
             items?: {
                 [key: string]: string;
             };
             person?: string;
+            problems?: {
+                [key: string]: string;
+            };
             proposes?: {
                 [key: string]: string;
             };
@@ -3847,6 +3842,7 @@ export interface components {
                 [key: string]: string;
             };
             silent?: boolean;
+            submission?: string;
             together?: boolean;
             wedding?: string;
         };
@@ -4676,6 +4672,8 @@ export interface components {
             notified?: components["schemas"]["NotifiedRecipient"][];
             /** @description In a planner's dry run, those whom confirm can ask or spare. */
             optional?: string[];
+            /** @description In a dry run, the change moves an upcoming wedding to a day in the past. */
+            past?: boolean;
             /** @description The change is published, but could not be saved yet, so reading the wedding shows the old values for now. */
             pending?: boolean;
             place?: string;
@@ -4685,7 +4683,7 @@ export interface components {
             postponedFrom?: string;
             /** @description Unreadable values, unlikely dates, and whatever a limit has left out. Only for callers that are not bound to an owner. */
             problems?: components["schemas"]["WeddingProblem"][];
-            /** @description The facts that were not changed, such as start or item:set-up, because weddings.factOwners gives them to another source. The planner is asked to accept their new values. */
+            /** @description The facts that were not changed, such as start or item:set-up, because the sender may only propose them. The planner is asked to accept their new values. */
             proposed?: string[];
             /** @description In a planner's dry run, what the change means for each supplier. */
             review?: components["schemas"]["WeddingReviewRow"][];
@@ -5003,7 +5001,7 @@ export interface components {
             /** @description Why the event was not stored. If retryAfter is set, publish the event again, with the same id if it has one. */
             error?: components["schemas"]["Problem"];
             id?: string;
-            /** @description Fields of the payload that are probably misnamed or change the wedding only because weddings.strict is off, and bookings without effect. The event is published anyway. */
+            /** @description The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values. */
             warnings?: string[];
         };
         PublishResults: {
@@ -5022,7 +5020,7 @@ export interface components {
             id: string;
             /** @description True if no delivery is pending, and no update about the event's change is due. */
             settled?: boolean;
-            /** @description Fields of the payload that are probably misnamed or change the wedding only because weddings.strict is off, and bookings without effect. The event is published anyway. */
+            /** @description The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values. */
             warnings?: string[];
         };
         PublishedPreflight: {
@@ -5403,7 +5401,7 @@ export interface components {
             messagesPerDay?: number;
             /** @description The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list. */
             minorFacts?: string[] | null;
-            /** @description If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners. */
+            /** @description Who may move or cancel a wedding. By default, the planner and the couple may, and suppliers propose it. With api, the couple propose it too. With anyone, suppliers decide the date, time, place and status themselves. */
             movedBy?: string;
             /** @description The planner's or agency's name. */
             name?: string;
@@ -5420,7 +5418,7 @@ export interface components {
             reminders?: boolean | null;
             /** @description The address that gets the replies to an agency's mails. They then do not appear in wedsync. */
             replyTo?: string;
-            /** @description The time zone that is suggested for new weddings, and assumed by imports. */
+            /** @description The time zone of new weddings, unless they state another. */
             timeZone?: string;
             /** @description The public URL, like portal.url. */
             url?: string;
@@ -5459,7 +5457,7 @@ export interface components {
             messagesPerDay?: number;
             /** @description The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list. */
             minorFacts?: string[];
-            /** @description If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners. */
+            /** @description Who may move or cancel a wedding. By default, the planner and the couple may, and suppliers propose it. With api, the couple propose it too. With anyone, suppliers decide the date, time, place and status themselves. */
             movedBy?: string;
             /** @description The planner's or agency's name. */
             name?: string;
@@ -5476,7 +5474,7 @@ export interface components {
             reminders?: boolean;
             /** @description The address that gets the replies to an agency's mails. They then do not appear in wedsync. */
             replyTo?: string;
-            /** @description The time zone that is suggested for new weddings, and assumed by imports. */
+            /** @description The time zone of new weddings, unless they state another. */
             timeZone?: string;
             /** @description Set while the replies to mails may not arrive. */
             unheard?: components["schemas"]["WeddingUnheard"];
@@ -5552,31 +5550,6 @@ export interface components {
             messages: number;
             name: string;
         };
-        StrictFinding: {
-            /** @description The payload fields that the events have set. It is empty if they have only added a participant. */
-            fields?: string[];
-            /**
-             * Format: date-time
-             * @description To the minute.
-             */
-            lastSeen: string;
-            /**
-             * @description type: the type is not declared with statesFacts. token: a client spoke for the couple although its token neither names them nor may publish on their update channel.
-             * @enum {string}
-             */
-            reason: "type" | "token";
-            /** @description Any of api, client and webhook. The outbox counts as api. */
-            sources: string[];
-            type: string;
-        };
-        StrictReport: {
-            /** @description True if the list has no room for further types. Clear it to see them. */
-            full?: boolean;
-            /** @description What the setting would have kept from changing a wedding, on any node since the list was last cleared. */
-            items: components["schemas"]["StrictFinding"][];
-            /** @description Whether the node that has responded has weddings.strict on. */
-            strict: boolean;
-        };
         Summary: {
             items: components["schemas"]["IntegrationSummary"][];
             /** Format: date-time */
@@ -5631,7 +5604,10 @@ export interface components {
         Type: {
             /** @description True if the type is built in and has not been overridden. Ignored in requests. */
             builtIn?: boolean;
-            /** @description Rejects events from clients and the API whose payload does not match the schema. Vendor webhooks are not validated. */
+            /**
+             * @deprecated
+             * @description Has no effect, and must not be false. Omitted in responses.
+             */
             check?: boolean;
             /** @description Describes when the event is published. */
             description?: string;
@@ -5639,9 +5615,9 @@ export interface components {
             example?: unknown;
             /** @description Such as invoice.paid. In a request, it must match the name in the path. */
             name?: string;
-            /** @description The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. */
+            /** @description The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. Events from clients and the API are rejected unless they match it. Vendor webhooks are not validated. */
             schema?: unknown;
-            /** @description Lets events of this type change a wedding's facts, even with weddings.strict. The built-in updates, such as timeline.updated, always do. */
+            /** @description Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do. */
             statesFacts?: boolean;
             /** @description A display name. */
             title?: string;
@@ -5966,11 +5942,13 @@ export interface components {
             layout?: string | null;
             /** @description The planner's own words. They are added to the messages about the change. */
             note?: string;
+            /** @description Confirms that an upcoming wedding moves to a day in the past. It requires a planner's API key. */
+            past?: boolean;
             /** @description The venue. null clears it. */
             place?: string | null;
             /** @description The room at the venue. null clears it. */
             room?: string | null;
-            /** @description Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces the whole schedule, except that a supplier's list adds to it. Entries are matched to items by id, or else by title. null clears it. */
+            /** @description Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces its sender's earlier list, and leaves the planner's items. Entries are matched to items by id, or else by title. null clears it. */
             schedule?: unknown[] | null;
             /** @description When suppliers can set up, in the same format as start. It follows the start when the date moves. null clears it. */
             setupTime?: string | null;
@@ -6791,7 +6769,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description An event with this id was already stored */
+            /** @description The event was already stored */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10279,65 +10257,6 @@ export interface operations {
             };
         };
     };
-    "get-strict-report": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["StrictReport"];
-                };
-            };
-            /** @description An error */
-            default: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-        };
-    };
-    "clear-strict-report": {
-        parameters: {
-            query?: never;
-            header?: {
-                /** @description Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again. */
-                "Idempotency-Key"?: string;
-            };
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description No Content */
-            204: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            /** @description An error */
-            default: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-        };
-    };
     summary: {
         parameters: {
             query?: {
@@ -11679,7 +11598,7 @@ export interface operations {
     "put-participant": {
         parameters: {
             query?: {
-                /** @description Whether the participant is sent an introduction, and from then on whatever they lack. Default: true if the body has email or mobile; otherwise the previous choice, or else the setting weddings.notify. */
+                /** @description Whether the participant is sent an introduction, and from then on whatever they lack. Default: true. An earlier false stays, unless the body has email or mobile. */
                 notify?: "true" | "false";
             };
             header?: {
@@ -11734,7 +11653,7 @@ export interface operations {
     "delete-participant": {
         parameters: {
             query?: {
-                /** @description Whether the participant is told, and their invitation withdrawn. Default: true if they were kept up to date. */
+                /** @description Whether the participant is told, and their invitation withdrawn. Default: true, unless they were added with notify=false. */
                 notify?: "true" | "false";
             };
             header?: {
