@@ -88,9 +88,10 @@ func Only(ids ...string) *[]string { return &ids }
 type PatchedWedding struct {
 	Wedding
 	Events    []WeddingEvent `json:"events,omitempty"`   // the published events; none if no value changed
-	Proposed  []string       `json:"proposed,omitempty"` // the facts that another source owns; the planner is asked to accept their new values
+	Proposed  []string       `json:"proposed,omitempty"` // the facts that the sender may only propose; the planner is asked to accept their new values
 	Pending   bool           `json:"pending,omitempty"`  // the change is published but not saved yet, so reads return the old values for now
 	DryRun    bool           `json:"dryRun,omitempty"`
+	Past      bool           `json:"past,omitempty"`      // in a dry run, the change moves an upcoming wedding to a day in the past
 	Notified  []Notified     `json:"notified,omitempty"`  // in a dry run, the deliveries that the change would cause
 	Unreached []string       `json:"unreached,omitempty"` // in a dry run, the affected participants that no delivery would reach
 	Clashes   []Clash        `json:"clashes,omitempty"`   // in a dry run, the participants' other weddings on the days that they work
