@@ -36,12 +36,18 @@ const studioLanes = "supplier:dashboard:studio:"
 // stalledStudio connects a studio that makes one call at a time. Its vendor responds to none until resume is called.
 func stalledStudio(t *testing.T, n *node, perSecond float64) (s *sink, resume func()) {
 	t.Helper()
-	s, resumed := newSink(t), make(chan struct{})
+	s = newSink(t)
+	return s, stallStudioAt(n, s, perSecond)
+}
+
+// stallStudioAt is like stalledStudio, for an existing sink.
+func stallStudioAt(n *node, s *sink, perSecond float64) (resume func()) {
+	resumed := make(chan struct{})
 	s.answers(func(receipt) int { <-resumed; return http.StatusOK })
 	n.connect("studio", s, func(in *event.Integration) {
 		in.Limits = event.Limits{MaxInFlight: 1, PerSecond: perSecond, Burst: 1, Timeout: event.Duration(time.Minute)}
 	})
-	return s, func() { close(resumed) }
+	return func() { close(resumed) }
 }
 
 func arrivalOf(all []receipt, note string) int {
@@ -81,20 +87,20 @@ func TestChangePassesABackfill(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	since := n.now().Add(-time.Minute)
-	earlier := newSink(t)
-	n.connect("studio", earlier)
+	s := newSink(t)
+	n.connect("studio", s)
 	for i := range 30 {
 		n.publishAs(priority.Normal, studioLanes, fmt.Sprint("old", i), 0)
 	}
 	n.results(30)
-	s, resume := stalledStudio(t, n, 1e6)
+	resume := stallStudioAt(n, s, 1e6) // a new address would also be sent each wedding
 	if _, err := n.Backfill(t.Context(), "studio", actors.Backfill{Run: "again", Since: since, Until: n.now()}); err != nil {
 		t.Fatal(err)
 	}
 	n.publishAs(priority.Normal, studioLanes, "summer", 0)
 	n.health("studio", func(h event.Health) bool { return h.Waiting+h.InFlight == 31 })
 	resume()
-	if at := arrivalOf(s.wait(t, 31), "summer/0"); at > 5 {
+	if at := arrivalOf(s.wait(t, 61)[30:], "summer/0"); at > 5 {
 		t.Errorf("the change arrived after %d deliveries of the backfill", at)
 	}
 }

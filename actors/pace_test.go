@@ -152,7 +152,7 @@ func TestOtherAuthorsPassAFlood(t *testing.T) {
 	f.shows(f.sent(8), "77")
 	f.stored(t, 30)
 
-	f.restart()
+	f.restart(suppliersDecide)
 	f.say("caterer", startsAt(11))
 	f.held(31)
 	f.advance(time.Minute)
@@ -306,7 +306,7 @@ func TestAccountCeiling(t *testing.T) {
 	spending("[{texts 10 8 0}]")
 
 	f.emptied()
-	f.restart()
+	f.restart(suppliersDecide)
 	f.say("caterer", startsAt(9)) // the rest is reserved for others
 	f.letters(1)
 	f.row(wedding.Failed)

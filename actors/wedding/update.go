@@ -65,7 +65,9 @@ func (w *Wedding) Check(payload Payload, s *Statement, now time.Time) map[string
 }
 
 // MovesToPast reports whether a start is on a day that is over, although the wedding is still to come.
-func (w *Wedding) MovesToPast(start string, now time.Time) bool { return w.facts().MovesToPast(start, now) }
+func (w *Wedding) MovesToPast(start string, now time.Time) bool {
+	return w.facts().MovesToPast(start, now)
+}
 
 // revivesByAccident reports whether a change of the date would plan a cancelled wedding again, although it has no new day and
 // does not say so.

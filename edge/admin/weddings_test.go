@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -52,6 +53,10 @@ func (s *season) state(id, source, fields string) {
 		Channel: "couple:updates:" + id, Type: "timeline.updated", Source: source, Payload: json.RawMessage(`{"coupleId":"` + id + `",` + fields + `}`),
 	})
 	must(s.t, err)
+	testkit.EventuallyEqual(s.t, "the wedding to exist", nil, func() error {
+		_, err := s.weddings.Get(s.t.Context(), id)
+		return err
+	})
 }
 
 // ceremony returns the field for a ceremony some days after the season's date.

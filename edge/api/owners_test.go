@@ -141,8 +141,8 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"replay-dead-letters": {path: "/api/dead-letters/replay", body: `{"dryRun":true}`, own: 202, lists: true},
 
 		"event-types": {public: true}, "event-type": {public: true},
-		"put-event-type":      {path: "/api/event-types/a.b", body: `{}`, refused: problem.ScopeMissing},
-		"delete-event-type":   {path: "/api/event-types/a.b", refused: problem.ScopeMissing},
+		"put-event-type":    {path: "/api/event-types/a.b", body: `{}`, refused: problem.ScopeMissing},
+		"delete-event-type": {path: "/api/event-types/a.b", refused: problem.ScopeMissing},
 
 		"get-wedding":        wedding("", ""),
 		"patch-wedding":      {path: "/api/weddings/%s", body: `{"guestCount":80}`, alpha: "alpha-day", nothing: "gamma-day", own: 202}, // a proposal

@@ -113,7 +113,9 @@ func (v *verdict) covers(st *facts.Statement) bool {
 }
 
 // intervenes reports whether the verdict refuses or amends its event.
-func (v *verdict) intervenes() bool { return v.forbidden != nil || len(v.problems) > 0 || v.payload != nil }
+func (v *verdict) intervenes() bool {
+	return v.forbidden != nil || len(v.problems) > 0 || v.payload != nil
+}
 
 // apply carries out the verdict for one copy, which may have problems of its own.
 func (v *verdict) apply(ev *event.Event, st *facts.Statement, own map[string]string, refusable bool) error {
