@@ -123,5 +123,6 @@
 //
 //   - A killed node's embedded log server still closes its files. Chaos tests kill whole processes.
 //   - The times of items come from the API, so the test judges only what follows from them.
+//   - The planner accepts each proposal from a system that keeps a record. A dismissed one would stay in that record.
 //   - It leaves out the content of call sheets, WhatsApp, Slack, Google Calendar and languages other than English.
 package season
