@@ -100,6 +100,7 @@ export const flows = {
     await t.page.reload();
     t.must(await t.page.locator('#secret-text').count() === 0, 'the secret is shown again');
     const settings = await (await fetch(`${t.vendor('webhook').url}/_sim/settings`)).json();
+    await t.api('PUT', '/api/integrations/sim-webhook/secrets', { signing: '' }); // otherwise a replaced value is refused
     await t.api('PUT', '/api/integrations/sim-webhook/secrets', settings.secrets); // restore the simulator's secret
   },
 

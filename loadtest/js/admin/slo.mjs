@@ -45,7 +45,7 @@ export const flows = {
     await t.open('/admin/slo?by=integration');
     await t.page.fill('#q', 'slack');
     await t.page.keyboard.press('Enter');
-    const rows = t.page.locator('#objectives table tbody tr');
+    const rows = t.page.locator('#objectives table').first().locator('tbody tr'); // the messages that were not sent follow
     t.must((await rows.count()) === 1, 'the search does not leave one row');
     await t.page.getByRole('link', { name: 'Slack' }).click();
     await t.page.locator('#burn-title').getByText('Slack').waitFor();
