@@ -97,7 +97,7 @@ func setSecrets(in event.Integration, secrets event.Secrets, values map[string]e
 			delete(secrets, retiredPrefix+name)
 		case v.Equal(current):
 		case isRetired(secrets, name, v):
-			return &event.FieldError{Field: secretField + name, Reason: `this value has been replaced; remove it from your file. To use it again, first set the secret to ""`}
+			return &event.FieldError{Field: secretField + name, Reason: "this value has been replaced; remove it from your file, or set a new one"}
 		case known[at].Makeable && current.Reveal() != "": // restoring it during the overlap would retire the new value instead
 			markRetired(secrets, name, current)
 		}

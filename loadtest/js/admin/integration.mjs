@@ -99,9 +99,6 @@ export const flows = {
     t.must((await t.page.locator('#secret-text').innerText()).startsWith('whsec_'), 'no secret is shown');
     await t.page.reload();
     t.must(await t.page.locator('#secret-text').count() === 0, 'the secret is shown again');
-    const settings = await (await fetch(`${t.vendor('webhook').url}/_sim/settings`)).json();
-    await t.api('PUT', '/api/integrations/sim-webhook/secrets', { signing: '' }); // otherwise a replaced value is refused
-    await t.api('PUT', '/api/integrations/sim-webhook/secrets', settings.secrets); // restore the simulator's secret
   },
 
   'a read-only key sees no buttons': async (t) => {
