@@ -119,7 +119,7 @@ func (e *entry) readLine() *event.FieldError {
 }
 
 // aliases has the second name of some fields. It is read-only.
-var aliases = map[string]string{"title": "name", "place": "location", "note": "notes"}
+var aliases = map[string]string{"title": "name", "place": "location", "note": "notes", "duration": "minutes"}
 
 // field returns the name and the value of a field, or of its alias if the field is blank.
 func (e *entry) field(name string) (string, json.RawMessage) {
@@ -179,11 +179,11 @@ func (e *entry) readTexts() (first *event.FieldError) {
 }
 
 func (e *entry) readDuration() *event.FieldError {
-	raw := e.fields["duration"]
+	name, raw := e.field("duration")
 	text, _ := textOf(raw)
 	e.duration, e.hasDuration = timeofday.ParseLength(text)
 	if !e.hasDuration && !facts.IsBlank(raw) {
-		return facts.InvalidField("duration", `%.80s is not a length of at most a day; write one such as 90 or "1h30"`, raw)
+		return facts.InvalidField(name, `%.80s is not a length of at most a day; write one such as 90 or "1h30"`, raw)
 	}
 	return nil
 }

@@ -36,6 +36,7 @@ func TestAnUnreadableListIsRefused(t *testing.T) {
 		{entry(`"date":"2027-06-11"`), "schedule[1].time", "is missing"},
 		{entry(`"time":"16:00","end":"dusk"`), "schedule[1].end", `"dusk" is not a time`},
 		{entry(`"time":"2027-06-12T16:00:00Z","end":"2027-06-12T15:00:00Z"`), "schedule[1].end", "at most a day after"},
+		{entry(`"time":"16:00","minutes":"long"`), "schedule[1].minutes", "is not a length"},
 		{entry(`"time":"16:00","end":"17:00","duration":30`), "schedule[1].duration", "differs from the 60 minutes"},
 		{entry(`"duration":1.5`), "schedule[1].duration", "1.5 is not a length"},
 		{entry(`"duration":-5`), "schedule[1].duration", "-5 is not a length"},
