@@ -1,6 +1,7 @@
 package keeper
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -11,7 +12,10 @@ import (
 // deletionsBucket remembers deleted weddings for as long as webhooks' IDs, which covers the senders' retries.
 const deletionsBucket = "seen"
 
-func deletionKey(name event.WeddingName) string { return "deleted." + facts.Hash(name.ID) }
+func deletionKey(name event.WeddingName) string {
+	name.Kind = cmp.Or(name.Kind, event.WeddingID)
+	return "deleted." + facts.Hash(name.String())
+}
 
 // NoteDeleted remembers the IDs of a wedding that is about to be deleted.
 func (s *Service) NoteDeleted(ctx context.Context, w *wedding.Wedding) error {

@@ -102,7 +102,9 @@ func (s *Statement) describesWedding(f *fact.Declaration, ev *event.Event, paylo
 // requireSubject adds a problem if an event lacks the value that its type announces.
 func (s *Statement) requireSubject(ev *event.Event) {
 	for _, name := range ImpliedBy(ev.Type) {
-		if HasFact(s.Facts, name) || s.Problems[name] != "" || name == Start && ev.Undated {
+		_, unchanged := ev.OwnIntent().Repeats[name]
+		leftOut := unchanged || name == Start && ev.Undated
+		if HasFact(s.Facts, name) || s.Problems[name] != "" || leftOut {
 			continue
 		}
 		problem := ev.Type + " has no " + Declared(name).Field

@@ -31,6 +31,9 @@ func (s System) Amend(m *adapter.Message, hook Webhook, found Screening) bool {
 	for name := range hook.Values {
 		if _, repeated := found.Repeats[name]; !repeated && !slices.Contains(found.Changes, name) {
 			EditPayload(m, func(fields map[string]json.RawMessage) { delete(fields, facts.Declared(name).Field) })
+			if slices.Contains(facts.ImpliedBy(m.Type), name) { // the event need not have it
+				collect.Put(&m.Repeats, name, s.Snapshot.Facts.ClaimOf(name).Stamp)
+			}
 			outdated = true
 		}
 	}
