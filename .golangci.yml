@@ -99,9 +99,9 @@ linters:
         input:
           files: ["${config-path}/edge/input/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event]
+          allow: [github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/spelling]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "input imports address and event only" }
+            - { pkg: github.com/wedsync/wedsync, desc: "input imports address, event and spelling only" }
         table:
           files: ["${config-path}/edge/input/internal/table/*.go", "!$test"]
           list-mode: lax
@@ -291,6 +291,7 @@ linters:
             - github.com/wedsync/wedsync/actors/internal/base/times
             - github.com/wedsync/wedsync/actors/internal/rules
             - github.com/wedsync/wedsync/actors/fact
+            - github.com/wedsync/wedsync/actors/spelling
             - github.com/wedsync/wedsync/actors/timeofday
             - github.com/wedsync/wedsync/cluster/backoff
         # The parts of a wedding, lowest first.

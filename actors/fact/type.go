@@ -32,8 +32,8 @@ const MaxChars = 200
 
 const (
 	maxListBytes = 64 << 10
-	maxCount  = 1_000_000
-	firstYear = 1971 // the zero times of programs are earlier
+	maxCount     = 1_000_000
+	firstYear    = 1971 // the zero times of programs are earlier
 )
 
 // Read returns the value of a payload field. Its error completes a sentence that begins with the field's name.

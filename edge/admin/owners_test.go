@@ -78,7 +78,6 @@ func routeCases(dead, revision uint64, address, key, person string) map[string]r
 		"GET /admin/channel/{name}":       {path: "/admin/channel/%s", alpha: board, nothing: "supplier:dashboard:gamma"},
 		"GET /admin/channel/{name}/token": {path: "/admin/channel/%s/token", alpha: board, nothing: "supplier:dashboard:gamma"},
 
-
 		"GET /admin/mappings":             {path: "/admin/mappings"},
 		"GET /admin/mappings/new":         {path: "/admin/mappings/new"},
 		"GET /admin/mappings/target":      {path: "/admin/mappings/target", public: true},

@@ -100,7 +100,9 @@ func TestPlannerUndoesASuppliersChange(t *testing.T) {
 
 func TestASuppliersChangeIsAProposalOnEveryPath(t *testing.T) {
 	t.Parallel()
-	a := openAgency(t, func(c *node.Config) { c.Weddings.FactOwners = node.FactOwnersConfig{GuestCount: "anyone", Room: "anyone"} })
+	a := openAgency(t, func(c *node.Config) {
+		c.Weddings.FactOwners = node.FactOwnersConfig{GuestCount: "anyone", Room: "anyone"}
+	})
 	a.eachSupplierChange(func(id string, c supplierChange) {
 		if w := a.awaitConflict(id, "disputed", c); w.value(c.fact) != c.previous || len(a.published(id)) != 1 {
 			t.Errorf("%s: the wedding is %s, after %v", id, w.text, a.published(id))

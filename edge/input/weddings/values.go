@@ -31,7 +31,7 @@ var (
 	amount      = regexp.MustCompile(`(?i)^(?:[-\p{Sc}]|chf|eur|usd|gbp| )*\d[\d.,' ]*(?:[-\p{Sc}%k]|chf|eur|usd|gbp| )*$`)
 	countRange  = regexp.MustCompile(`^\d+ ?[-–/] ?\d+$`)
 	// joiner is what stands between the names of a couple.
-	joiner = regexp.MustCompile(`(?i)[\pL\pM]\.?` + conjunction + `\pL`)
+	joiner = regexp.MustCompile(`[\pL\pM]\.?` + conjunction + `\pL`)
 )
 
 // conjunction is the pattern for "and". Chinese and Japanese put no space around it, Korean none before it, and Arabic and Hebrew none after it.

@@ -77,7 +77,7 @@ func (o Owner) Mentions(who *event.DataSubject) bool {
 	return who.InAudit(&event.Audit{Owner: o})
 }
 
-// Anyone, as the owner of a fact, lets suppliers decide it too.
+// Anyone is the owner of a fact that suppliers may decide too.
 const Anyone = "anyone"
 
 // Owns reports whether a source may change a fact. owners maps a fact to its owner, which is a source such as
