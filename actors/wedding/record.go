@@ -2,8 +2,10 @@ package wedding
 
 import (
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
@@ -66,4 +68,12 @@ func (w *Wedding) recordConflicts() (keys map[string]string) {
 		collect.Put(&keys, name, facts.ConflictKey(c))
 	}
 	return keys
+}
+
+// noteProposals notes what a system's record has, after a statement from its webhook has been merged.
+func (w *Wedding) noteProposals(s *Statement) {
+	integration, fromWebhook := strings.CutPrefix(s.Source, event.WebhookSource)
+	if to := (Address{Integration: integration}); fromWebhook && tracking.WasSent(w.Peek(to)) {
+		w.System(to).NoteProposals(s.Stamp)
+	}
 }

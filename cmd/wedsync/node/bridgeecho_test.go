@@ -60,3 +60,32 @@ func TestARepeatedWebhookHasNoEffect(t *testing.T) {
 	a.wantTexts("the place after the echoes", a.get("weddings/w1").text, `"place":"Vineyard"`)
 	a.wantRowTexts("w1", "shootq", `"state":"delivered"`)
 }
+
+func TestARecordWithAProposedValueIsNotShownAsCurrent(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	crm := a.sims.ShootQ
+	a.connectSystem(crm, "pia", nil, "")
+	a.engage("w1", "photos", "pia")
+	propose := func(day int) {
+		t.Helper()
+		calls := len(crm.Received())
+		a.sendWebhooks(crm, vendors.Webhook{Type: "booking.updated", Data: map[string]any{"client_id": "w1", "booking_id": "b1", "shoot_date": a.day(day)}})
+		a.flush()
+		a.wantRowTexts("w1", "shootq", `"reason":"edited"`)
+		if got := len(crm.Received()); got != calls {
+			t.Errorf("the studio's value was overwritten in %d calls before the planner decided", got-calls)
+		}
+	}
+	propose(41)
+	a.step("DELETE w1/conflicts/start", "")
+	a.wantRowTexts("w1", "shootq", `"reason":"edited"`)
+	a.step("POST w1/recipients/shootq/ask", "")
+	a.wantRowTexts("w1", "shootq", `"state":"delivered"`, "!edited")
+	calls := crm.Received()
+	a.wantTexts("the last call", string(calls[len(calls)-1].Body), a.day(40))
+
+	propose(42)
+	a.step("POST w1/conflicts/start/accept", "")
+	a.wantRowTexts("w1", "shootq", `"state":"delivered"`, a.day(42), "!edited")
+}

@@ -92,6 +92,18 @@ func (s System) noteEdits(w *tracking.Written, now time.Time) (edits []string) {
 	return edits
 }
 
+// NoteProposals notes that the record has the values that its system has proposed in a statement. They stay there until the wedding
+// changes, or the planner overrules them.
+func (s System) NoteProposals(stamp event.Stamp) {
+	fs := s.Snapshot.Facts
+	for _, d := range fact.All() {
+		proposed := d.Name != facts.Schedule && fs.Proposed(d.Name) && fs[d.Name].Dissent.Stamp == stamp
+		if proposed && s.held(d.Name) != "" {
+			tracking.NoteEdited(s.Recipient, s.current(d.Name), fs[d.Name].Dissent.Value)
+		}
+	}
+}
+
 // OverruleEdits makes the wedding's values due in place of those that the vendor's user has entered, and ends their proposals.
 func (s System) OverruleEdits() {
 	for name, failure := range s.Recipient.Failures {
