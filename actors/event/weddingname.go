@@ -135,6 +135,8 @@ type Intent struct {
 	ChangedBy string `json:"changedBy,omitempty"`
 	// Declared is set if the product had declared that the event's type states facts.
 	Declared bool `json:"declared,omitempty"`
+	// Aside keeps a node of release 1.7 from reading facts in the event. It is set only during a rolling upgrade.
+	Aside bool `json:"aside,omitempty"`
 	// Problems has, by fact, why an event that could not be refused does not change it.
 	Problems map[string]string `json:"problems,omitempty"`
 }

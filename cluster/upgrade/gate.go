@@ -22,9 +22,10 @@ const (
 	After7d8ab4b2              // reads format 2 of the log
 	AfterA141b95b              // keeps the links between weddings and vendors' records
 	AfterA8549827              // keeps two suppliers' bookings with one ID apart
+	After475938d1              // lets only updates and declared types change a wedding
 
 	// Current is the level of this program.
-	Current = AfterA8549827
+	Current = After475938d1
 )
 
 // Node is a running node.

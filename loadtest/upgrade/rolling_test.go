@@ -64,6 +64,7 @@ func TestRollingUpgrade(t *testing.T) {
 		}
 		c.checkPresence(ctx, fmt.Sprint("upgrade:room:", i))
 		c.checkWeddings(ctx, nodeName(i))
+		c.checkStrayEvents(ctx, nodeName(i), node)
 		c.connect(ctx, node) // nodes of both releases must read what the new node writes
 		c.more(ctx)
 	}

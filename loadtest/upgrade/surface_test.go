@@ -43,7 +43,7 @@ var retired = regexp.MustCompile(strings.Join([]string{
 	`^weddings\.(strict|notify)$`,
 	`^\w+ /api/strict-report`,
 	`^wedsync event-types strict`,
-	`\.intent\.(aside|guest)\b`,
+	`\.intent\.guest\b`,
 	`^wedsync event-types import --check$`,
 }, "|"))
 

@@ -191,3 +191,15 @@ func (c *cluster) checkWeddings(ctx context.Context, round string) {
 		}
 	}
 }
+
+// checkStrayEvents checks that the events which an upgraded node accepts change no wedding of a round, whichever release routes them.
+func (c *cluster) checkStrayEvents(ctx context.Context, round string, node *place) {
+	c.t.Helper()
+	for i := range nodes {
+		id := fmt.Sprint("after-", round, "-", i)
+		publish := "/api/channels/couple:updates:" + id + "/publish"
+		node.call(ctx, http.MethodPost, publish, `{"type":"rsvp.received","payload":{"venue":"Guesthouse"}}`)
+		node.call(ctx, http.MethodPost, publish, `{"type":"guest_count.changed","payload":{"guestCount":77}}`)
+		node.await(ctx, "/api/weddings/"+id, `"guestCount":77`, `"place":"Teahouse"`)
+	}
+}

@@ -55,7 +55,7 @@ func (s *Service) wasUpcomingChecked(ctx context.Context) bool {
 
 // checkUpcomingOnce calls suspectUpcoming until that has succeeded while no node of an earlier release runs.
 func (s *Service) checkUpcomingOnce(ctx context.Context, checked *bool) (err error) {
-	if s.Upgrading() {
+	if s.BesideEarlierRelease() {
 		*checked = false
 	} else if !*checked {
 		err = s.suspectUpcoming(ctx)

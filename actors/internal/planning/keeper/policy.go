@@ -106,6 +106,11 @@ func (s *Service) LinkPrefix() string {
 // MinorFacts returns the facts whose changes are minor by default in the weddings of an agency, or of none.
 func (s *Service) MinorFacts(agency string) []string { return s.Registry.SettingsOf(agency).MinorFacts }
 
+// BesideEarlierRelease reports whether a node of an earlier release is running.
+func (s *Service) BesideEarlierRelease() bool {
+	return s.Registry.Upgrade().Require(context.Background(), upgrade.Current, "") != nil
+}
+
 // Upgrading reports whether a node runs that does not know whose booking an ID names, or that a supplier is not coming.
 func (s *Service) Upgrading() bool {
 	return s.Registry.Upgrade().Require(context.Background(), upgrade.AfterA8549827, "keeping bookings apart") != nil
