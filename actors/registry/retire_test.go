@@ -81,4 +81,8 @@ func TestReplacedSecretDoesNotReturn(t *testing.T) {
 	if !verifies(t, r, "crm", secretA) {
 		t.Error("the old secret cannot be restored on purpose")
 	}
+	setSecrets(t, r, "crm", values{"signing": event.SecretOf(secretB)})
+	if err := r.ForceSecrets(t.Context(), "crm", first); err != nil {
+		t.Errorf("a required secret cannot be restored on purpose: %v", err)
+	}
 }

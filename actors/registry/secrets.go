@@ -53,6 +53,15 @@ func (r *Registry) secretsOf(id string) secretsSnapshot {
 // an error, so that they can be set one at a time. It returns an *event.OwnerLimitError if the secrets grow and the
 // integration's tenant has no room for them.
 func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
+	return r.storeSecrets(ctx, id, values, false)
+}
+
+// ForceSecrets is like SetSecrets, but also accepts a secret's former values.
+func (r *Registry) ForceSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
+	return r.storeSecrets(ctx, id, values, true)
+}
+
+func (r *Registry) storeSecrets(ctx context.Context, id string, values map[string]event.Secret, force bool) error {
 	var to []string // the new addresses, if they have changed
 	err := r.changeSecrets(ctx, id, func(e *Entry, secrets event.Secrets) error {
 		if to = nil; len(e.Integration.SecretsFor) > 0 {
@@ -60,6 +69,11 @@ func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]
 			maps.DeleteFunc(secrets, func(name string, _ []event.Secret) bool {
 				return isTransmitted(e.Integration.Vendor, strings.TrimPrefix(name, retiredPrefix))
 			})
+		}
+		for name, value := range values {
+			if force && isRetired(secrets, name, value) {
+				delete(secrets, retiredPrefix+name)
+			}
 		}
 		return setSecrets(e.Integration, secrets, r.sparingCopy(id, secrets, values))
 	})
@@ -97,7 +111,7 @@ func setSecrets(in event.Integration, secrets event.Secrets, values map[string]e
 			delete(secrets, retiredPrefix+name)
 		case v.Equal(current):
 		case isRetired(secrets, name, v):
-			return &event.FieldError{Field: secretField + name, Reason: "this value has been replaced; remove it from your file, or set a new one"}
+			return &event.FieldError{Field: secretField + name, Reason: "this value has been replaced; remove it from your file, or return to it with \"secrets set --overlap now\""}
 		case known[at].Makeable && current.Reveal() != "": // restoring it during the overlap would retire the new value instead
 			markRetired(secrets, name, current)
 		}

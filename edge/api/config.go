@@ -95,6 +95,7 @@ type (
 	// Controls changes an integration's secrets and pause state. [*registry.Registry] implements it.
 	Controls interface {
 		SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error
+		ForceSecrets(ctx context.Context, id string, values map[string]event.Secret) error
 		RetireSecrets(ctx context.Context, id string) error
 		RetireSecretsAt(ctx context.Context, id string, at time.Time) error
 		MasterKeys(ctx context.Context) (registry.MasterKeys, error)

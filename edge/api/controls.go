@@ -61,7 +61,11 @@ func (a *API) replaceSecrets(ctx context.Context, id string, values map[string]e
 		}
 		at = a.cfg.Now().Add(d).UTC().Truncate(time.Second)
 	}
-	if err := a.cfg.Controls.SetSecrets(ctx, id, values); err != nil {
+	set := a.cfg.Controls.SetSecrets
+	if o.Overlap == "now" { // the caller means to replace the current value, which a repeated file does not
+		set = a.cfg.Controls.ForceSecrets
+	}
+	if err := set(ctx, id, values); err != nil {
 		return err
 	}
 	if o.Overlap == "now" {
