@@ -43,7 +43,7 @@ func parameterMistake(name string, values, known []string) string {
 		return "unknown query parameter; this operation has " + strings.Join(known, ", ")
 	case len(values) > 1:
 		return repeatedReason
-	case name == "after", name == "q", name == "name": // the first page has no cursor, and a search may have no words
+	case name == "after", name == "q", name == "name", name == "key": // the first page has no cursor, a search no words, and a total no group
 		return ""
 	case strings.TrimSpace(values[0]) == "":
 		return "is empty; give it a value, or leave it out"

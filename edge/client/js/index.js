@@ -84,7 +84,7 @@ export class Wedsync {
 
   /** @type {Methods['weddings']} */
   async weddings(filter = {}) {
-    return this.#call('GET', '/api/weddings', { query: given(filter) })
+    return this.#call('GET', '/api/weddings', { query: { ...given(filter), owner: filter.owner } }) // an empty owner must not mean everybody
   }
 
   /** @type {Methods['allWeddings']} */
