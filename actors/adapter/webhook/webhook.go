@@ -237,8 +237,7 @@ func (c *genericConn) Verify(r *contract.Inbound, now time.Time) (string, error)
 	return "", c.scheme.verify(c.webhook, r, now)
 }
 
-// ReplayWindow is shorter for custom schemes, whose webhooks may have no ID. An identical body a day later is
-// probably a new message.
+// ReplayWindow is shorter for custom schemes, whose webhooks may have no ID.
 func (c *genericConn) ReplayWindow() time.Duration {
 	if c.scheme == nil {
 		return c.signedConn.ReplayWindow()
