@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"fmt"
 	"net/http"
 	"regexp"
 	"strings"
@@ -173,4 +174,16 @@ func TestTheUpgradeSendsNothingUntilThePlannerAsksOrTheWeddingChanges(t *testing
 	a.wantMailsTo("7@studio.test", 2, "Guests: 71 (was 64)")
 	a.wantMailsTo("8@studio.test", 1, "Old Mill", "71")
 	a.wantTexts("Needs you", a.needsYou(), "!w1")
+}
+
+func TestABookedSuppliersSystemGetsTheCouplesName(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	crm := a.ledger("crm", "supplier:dashboard:23")
+	crm.setOpen()
+	a.emit("supplier:dashboard:23", "booking.confirmed", 0, `"coupleId":"w1"`)
+	a.advanceTo(a.now().Add(time.Minute))
+	crm.mu.Lock()
+	defer crm.mu.Unlock()
+	a.wantTexts("the system's events", fmt.Sprint(crm.accepted), "Boathouse", "Noor & Sam")
 }

@@ -124,9 +124,11 @@ func (ms *Messenger) updateSystem(roles []*team.Participant, m tracking.Method, 
 	occasion := event.Difference
 	if returned || !tracking.WasSent(r) {
 		occasion = event.Introduction
-		if ms.Facts[facts.Couple].Current().Value != "" && ms.Filter.Passes(roles, r.Address, facts.Couple, "") {
-			names = append(names, facts.Couple)
-		}
+	}
+	hasOnlyBooking := r.Holds[facts.Couple].Value+r.Holds[ms.Facts.StartFact()].Value == "" && slices.Contains(names, ms.Facts.StartFact())
+	needsName := (occasion == event.Introduction || hasOnlyBooking) && ms.Facts.Value(facts.Couple) != ""
+	if needsName && ms.Filter.Passes(roles, r.Address, facts.Couple, "") {
+		names = append(names, facts.Couple)
 	}
 	for _, a := range ms.Snapshot.AnnounceCurrent(names, tracking.ValuesOf(r)) {
 		again := ms.Snapshot.AnnounceCurrent(ms.Facts.WithContext(a), tracking.ValuesOf(r)) // a repeated start can make it a change of the date
