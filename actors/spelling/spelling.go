@@ -6,12 +6,12 @@ func WithinTypo(a, b string) bool {
 	if max(len(a)-len(b), len(b)-len(a)) > 1 {
 		return false
 	}
-	return Distance(a, b) <= 1 || transposed(a, b)
+	return Distance(a, b) <= 1 || Transposed(a, b)
 }
 
-// transposed reports whether swapping two adjacent bytes of a gives b.
-func transposed(a, b string) bool {
-	for i := range len(a) - 1 {
+// Transposed reports whether swapping two adjacent bytes of a gives b.
+func Transposed(a, b string) bool {
+	for i := range min(len(a), len(b)) - 1 {
 		if a[i] != b[i] {
 			return a[:i]+a[i+1:i+2]+a[i:i+1]+a[i+2:] == b
 		}

@@ -55,8 +55,8 @@ func (w *Wedding) Check(payload Payload, s *Statement, now time.Time) map[string
 	if end := facts.ParseMoment(values[FactEnd]); isNewest && !end.IsZero() && !end.AllDay && !end.After(start.Time) {
 		problems[FactEnd] = fmt.Sprintf("endTime %s must be after the start, %s", end.Text, start.Text)
 	}
-	if w.revivesByAccident(payload, s, start) {
-		problems[FactStatus] = `the wedding is cancelled, and already had this date; to plan it again, add "status": "planned"`
+	if problem := w.revivalProblem(payload, s, start); problem != "" {
+		problems[FactStatus] = problem
 	}
 	if problem := w.capacityProblem(payload, s); problem != "" {
 		problems[FactCapacity] = problem
@@ -69,12 +69,20 @@ func (w *Wedding) MovesToPast(start string, now time.Time) bool {
 	return w.facts().MovesToPast(start, now)
 }
 
-// revivesByAccident reports whether a change of the date would plan a cancelled wedding again, although it has no new day and
-// does not say so.
-func (w *Wedding) revivesByAccident(payload Payload, s *Statement, start event.Moment) bool {
-	implied := s.Values()[FactStatus] == Planned && s.Stamp.After(w.facts().ClaimOf(FactStatus).Stamp)
+// revivalProblem returns the problem of a statement that leaves open whether a cancelled wedding takes place after all, or "".
+func (w *Wedding) revivalProblem(payload Payload, s *Statement, start event.Moment) string {
+	if w.Status() != Cancelled || w.Start().IsZero() || !s.Stamp.After(w.facts().ClaimOf(FactStatus).Stamp) {
+		return ""
+	}
 	stated, _ := fact.Text.Read(payload[FactStatus]) // any other value is the product's own
-	return implied && stated != Planned && w.Status() == Cancelled && facts.DayOf(start).Equal(facts.DayOf(w.Start()))
+	sameDay := facts.DayOf(start).Equal(facts.DayOf(w.Start()))
+	switch {
+	case s.Values()[FactStatus] == Planned && stated != Planned && sameDay:
+		return "the wedding is cancelled, and already had this date; " + facts.HowToRevive
+	case s.Event.Type == adapter.TypeTimelineUpdated && !sameDay:
+		return "the wedding is cancelled, so a new day would reach nobody; " + facts.HowToRevive
+	}
+	return ""
 }
 
 // capacityProblem returns the problem of a capacity that does not apply to the wedding's room or day, or "".
@@ -110,7 +118,7 @@ func (w *Wedding) Outdated(s *Statement) (names []string) {
 func (w *Wedding) Withhold(ev *event.Event, s *Statement, problems map[string]string) {
 	essential := append(facts.ImpliedBy(ev.Type), SubjectEvent)
 	if !facts.IsCancellation(ev.Type) {
-		essential = append(essential, FactStart, FactDate)
+		essential = append(essential, FactStart, FactDate, FactStatus)
 	}
 	if slices.ContainsFunc(essential, func(name string) bool { return problems[name] != "" }) {
 		*ev = w.proposal(*ev, s, nil)

@@ -34,6 +34,10 @@ func (a agency) badUpdates() []badUpdate {
 		{"wedding.date_changed", `"ceremony_time":"` + a.day(50) + `"`, "ceremonyTime"},
 		{"wedding.date_changed", `"ceremonyTime":null,"notes":"As planned"`, "to postpone"},
 		{"wedding.canceled", ``, "publish wedding.cancelled"},
+		{"wedding.postponed", ``, "publish wedding.date_changed"},
+		{"timeline.updated", `"vneue":"Quay"`, "called venue"},
+		{"timeline.updated", `"cleared":"room"`, "must be a list"},
+		{"booking.updated", `"supplier_id":"tuva"`, "called supplierId"},
 		{"event.details", `"status":"Canceled"`, "cancels nothing"},
 		{"timeline.updated", `"location":"Quay"`, "called venue"},
 		{"timeline.updated", `"ceremonyTmie":"` + a.day(41) + `"`, "called ceremonyTime"},
@@ -92,7 +96,7 @@ func TestAWebhookThatCannotDoWhatItSaysNeedsThePlanner(t *testing.T) {
 		a.advanceTo(a.now().Add(time.Second))
 	}
 	a.flush()
-	if w := a.get("weddings/w1"); w.Version != version || a.mailCount() != mails || strings.Contains(fmt.Sprint(a.published("w1")), "date_changed") {
+	if w := a.get("weddings/w1"); w.Version != version || a.mailCount() != mails || strings.Contains(fmt.Sprint(a.published("w1")), `"type":"wedding.date_changed"`) {
 		t.Errorf("there are %d mails, and the wedding is %s, after %v", a.mailCount(), w.text, a.published("w1"))
 	}
 	a.Do(func() { send("event.details", `"guestCount":70,"timeZone":"CEST"`) })
@@ -156,6 +160,12 @@ func TestUpdatesThatDependOnTheWeddingsState(t *testing.T) {
 
 	a.call("PATCH /api/weddings/w1", `{"guestCount":50,"status":"cancelled"}`)
 	a.wantError("to plan it again", "POST /api/channels/couple:updates:w1/publish", `{"type":"wedding.date_changed","payload":{"ceremonyTime":%q}}`, a.day(40))
+	for _, fields := range []string{`"status":"planned"`, `"ceremonyTime":"` + a.day(47) + `"`} {
+		a.wantError("to plan it again", "POST /api/channels/couple:updates:w1/publish", `{"type":"timeline.updated","payload":{%s}}`, fields)
+	}
+	a.wantTexts("a mistyped supplier", a.emit("couple:updates:w2", "booking.cancelled", 0, `"supplierId":"cakes"`).text, "check the ID")
+	a.wantTexts("a known supplier", a.emit("couple:updates:w2", "booking.cancelled", 0, `"supplierId":"cake"`).text, "!warnings")
+	a.wantTexts("a mistyped wedding", a.emit("couple:updates:w22", "wedding.cancelled", 0, "").text, "check the ID")
 	if r := a.emit("couple:updates:w1", "guest_count.changed", 5*time.Minute, `"guestCount":8`); !strings.Contains(r.text, "newer than occurredAt: guest count") {
 		t.Errorf("the response to a late update is %s", r.text)
 	}

@@ -143,7 +143,8 @@ func (g *Gate) compare(ctx context.Context, v verdict, ev *event.Event, w *weddi
 	return &v
 }
 
-// warningFor says which of a statement's values leave a wedding unchanged.
+// warningFor says which of a statement's values leave a wedding unchanged. A cancellation is accepted even if what it ends is unknown,
+// because it may have overtaken that.
 func warningFor(w *wedding.Wedding, st *facts.Statement) string {
 	var warnings []string
 	if proposed := w.Proposes(st); len(proposed) > 0 {
@@ -151,6 +152,12 @@ func warningFor(w *wedding.Wedding, st *facts.Statement) string {
 	}
 	if outdated := w.Outdated(st); len(outdated) > 0 {
 		warnings = append(warnings, "unchanged, because the wedding has values that are newer than occurredAt: "+inWords(outdated))
+	}
+	if supplier := facts.BookedSupplier(st); st.Event.Type == adapter.TypeBookingCancelled && supplier != nil && w.ParticipantOf(supplier) == nil {
+		warnings = append(warnings, supplier.String()+" is not a participant, so check the ID")
+	}
+	if st.Event.Type == adapter.TypeWeddingCancelled && w.V == 0 && len(w.Facts) == 0 {
+		warnings = append(warnings, fmt.Sprintf("wedding %q was unknown, so check the ID", st.Named()[0].ID))
 	}
 	return strings.Join(warnings, "; ")
 }
@@ -169,7 +176,7 @@ func isRoutine(entry *wedding.Entry, st *facts.Statement) bool {
 	}
 	bySupplier := facts.BySupplier(st) && (entry.Agency == "" || st.Author[event.AgencyVar] != entry.Agency)
 	late := st.Stamp.Accepted-st.Stamp.At > lateFrom.Microseconds()
-	if bySupplier || late || slices.Contains([]string{adapter.TypeWeddingDateChanged, adapter.TypeCapacityChanged}, st.Event.Type) {
+	if bySupplier || late || slices.Contains([]string{adapter.TypeWeddingDateChanged, adapter.TypeCapacityChanged, adapter.TypeBookingCancelled}, st.Event.Type) {
 		return false
 	}
 	values := st.Values()

@@ -58,6 +58,9 @@ func IsBlank(raw json.RawMessage) bool {
 // howToPostpone is the remedy for an event that may have been meant to postpone its wedding.
 const howToPostpone = `to postpone the wedding, publish wedding.date_changed with "cleared": ["ceremonyTime"]`
 
+// HowToRevive is the remedy for an event that may have been meant to plan a cancelled wedding again.
+const HowToRevive = `to plan it again, publish wedding.date_changed with its ceremonyTime and "status": "planned"`
+
 // readCleared adds the facts that an event clears, and removes their fields from the payload.
 func (s *Statement) readCleared(payload map[string]json.RawMessage) {
 	fields := clearedFields(payload)

@@ -28,11 +28,17 @@ func plain(name string) string {
 
 // resembles reports whether two plain names differ by at most a typing error.
 func resembles(name, known string) bool {
-	return name == known || len(known) >= typoFrom && spelling.WithinTypo(name, known)
+	if len(known) < typoFrom {
+		return name == known || spelling.Transposed(name, known)
+	}
+	return spelling.WithinTypo(name, known)
 }
 
 // MeantUpdate returns the built-in update of which an event type is a near miss, or "".
 func MeantUpdate(eventType string) string {
+	if eventType == "wedding.postponed" || eventType == "wedding.rescheduled" {
+		return adapter.TypeWeddingDateChanged
+	}
 	return collect.First(updates, func(update string) bool {
 		return update[0] == eventType[0] && update != eventType && resembles(plain(eventType), plain(update))
 	})
@@ -55,6 +61,9 @@ func NearMisses(eventType string, payload map[string]json.RawMessage, current st
 		return !IsBlank(payload[field]) || slices.Contains(cleared, field)
 	}
 	for _, field := range slices.Sorted(maps.Keys(payload)) {
+		if isMisspelledSupplier(eventType, field) && IsBlank(payload[SupplierVar]) {
+			collect.Put(&problems, SupplierVar, fmt.Sprintf("%.60s names no supplier; that field is called %s", field, SupplierVar))
+		}
 		d := meantFact(field)
 		if d == nil || IsBlank(payload[field]) || has(d.Name) {
 			continue
@@ -63,6 +72,9 @@ func NearMisses(eventType string, payload map[string]json.RawMessage, current st
 			continue
 		}
 		collect.Put(&problems, d.Name, fmt.Sprintf("%.60s %.80s changes nothing; in an event, that field is called %s", field, payload[field], d.Field))
+	}
+	if field, _ := fact.Text.Read(payload[clearedField]); field != "" && meantFact(field) != nil { // any other value is the product's own
+		collect.Put(&problems, meantFact(field).Name, fmt.Sprintf("cleared must be a list, such as [%q]", meantFact(field).Field))
 	}
 	for _, field := range cleared {
 		if d := meantFact(field); d != nil && d.Field != field {
@@ -75,6 +87,10 @@ func NearMisses(eventType string, payload map[string]json.RawMessage, current st
 	return problems
 }
 
+func isMisspelledSupplier(eventType, field string) bool {
+	return strings.HasPrefix(eventType, "booking.") && field != SupplierVar && resembles(plain(field), plain(SupplierVar))
+}
+
 // statusProblem returns the problem of a payload whose status says what only an event's type or a cleared start can. It may repeat the
 // current one, except in a change of the date, which plans the wedding again.
 func statusProblem(eventType string, payload map[string]json.RawMessage, current string) string {
@@ -84,6 +100,8 @@ func statusProblem(eventType string, payload map[string]json.RawMessage, current
 	case IsCancellation(eventType), !changesDate && resembles(name, current):
 	case resembles(name, Cancelled):
 		return fmt.Sprintf("status %q cancels nothing in %s; publish wedding.cancelled or booking.cancelled", status, eventType)
+	case name == Planned && current == Cancelled && !changesDate:
+		return fmt.Sprintf("status %q changes nothing in %s; %s", status, eventType, HowToRevive)
 	case name == Postponed && !slices.Contains(clearedFields(payload), Declared(Start).Field):
 		return fmt.Sprintf("status %q postpones nothing; %s", status, howToPostpone)
 	}

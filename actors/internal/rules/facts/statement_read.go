@@ -109,7 +109,7 @@ func (s *Statement) requireSubject(ev *event.Event) {
 		}
 		problem := ev.Type + " has no " + Declared(name).Field
 		if name == Start {
-			problem += "; " + howToPostpone
+			problem += "; give the date or, " + howToPostpone
 		}
 		collect.Put(&s.Problems, name, problem)
 	}
