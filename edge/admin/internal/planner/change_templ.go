@@ -165,7 +165,7 @@ func changeDialog(c *change) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 14, "<div><strong>The new date is in the past</strong><p>Check the year. Nobody gets messages about a wedding that is over.</p><label><input type=\"checkbox\" name=\"")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 14, "<div><strong>The new date is in the past</strong><p>Check the year. The wedding will count as over, and later changes will not be sent to anyone.</p><label><input type=\"checkbox\" name=\"")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
