@@ -1432,6 +1432,7 @@ type IntegrationSummary struct {
 // Intent defines model for Intent.
 type Intent struct {
 	Approved   bool              `json:"approved,omitzero"`
+	Aside      bool              `json:"aside,omitzero"`
 	ChangedBy  string            `json:"changedBy,omitzero"`
 	Combine    bool              `json:"combine,omitzero"`
 	Confirm    *Audience         `json:"confirm,omitzero"`

@@ -3821,6 +3821,7 @@ export interface components {
         };
         Intent: {
             approved?: boolean;
+            aside?: boolean;
             changedBy?: string;
             combine?: boolean;
             confirm?: components["schemas"]["Audience"];
