@@ -198,8 +198,10 @@ func (c *cluster) checkStrayEvents(ctx context.Context, round string, node *plac
 	for i := range nodes {
 		id := fmt.Sprint("after-", round, "-", i)
 		publish := "/api/channels/couple:updates:" + id + "/publish"
-		node.call(ctx, http.MethodPost, publish, `{"type":"rsvp.received","payload":{"venue":"Guesthouse"}}`)
-		node.call(ctx, http.MethodPost, publish, `{"type":"guest_count.changed","payload":{"guestCount":77}}`)
+		node.send(ctx,
+			request{http.MethodPost, publish, `{"type":"rsvp.received","payload":{"venue":"Guesthouse"}}`},
+			request{http.MethodPost, publish, `{"type":"guest_count.changed","payload":{"guestCount":77}}`},
+		)
 		node.await(ctx, "/api/weddings/"+id, `"guestCount":77`, `"place":"Teahouse"`)
 	}
 }
