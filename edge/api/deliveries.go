@@ -103,7 +103,8 @@ func (a *API) getDelivery(ctx context.Context, in *deliveryInput) (*body[traced]
 	case len(out.Attempts) > 0:
 		integration = out.Attempts[0].Integration
 	}
-	if integration == "" || !a.sees(callerOf(ctx), integration, channel) {
+	found := out.Waiting != nil || len(out.Ends) > 0 || len(out.Attempts) > 0 // one to an unreachable supplier has no integration
+	if !found || !a.sees(callerOf(ctx), integration, channel) {
 		return nil, problem.New(problem.DeliveryUnknown, "delivery %.80q was not found; it may be too recent to have been recorded", in.ID)
 	}
 	if out.Receipts, err = s.Receipts(ctx, in.ID); err != nil {
