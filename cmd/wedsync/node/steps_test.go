@@ -117,6 +117,11 @@ func weddingOperations() []operation {
 	twice := []string{
 		stepWedding, `PATCH /api/weddings/d# {"couple":"Olu and Ines","place":"Barn"}`, `PUT /api/weddings/d#/participants/s# {"name":"Maeve"}`,
 	}
+	cancelledBySupplier := []string{
+		stepWedding, `PUT /api/weddings/w#/participants/s# {"name":"Maeve"}`,
+		`POST /api/keys {"name":"k#","scopes":["weddings:write","weddings:read"],"owner":{"supplierId":"s#"},"channels":["supplier:dashboard:{supplierId}"]}`,
+		`PATCH /api/weddings/w# {"status":"cancelled"} | Authorization: Bearer $bound`,
+	}
 	const merge = `POST /api/weddings/w#/merge {"duplicate":"d#"}`
 	return []operation{{
 		name: "import", request: file + "+43664#",
@@ -141,12 +146,12 @@ func weddingOperations() []operation {
 	}, {
 		name: "delete merged wedding", setup: append(slices.Clone(twice), merge), request: `DELETE /api/weddings/w#`,
 	}, {
-		name: "undo", request: `POST /api/weddings/w#/conflicts/status/undo`, want: "w# has Maeve; " + orangery,
-		setup: []string{
-			stepWedding, `PUT /api/weddings/w#/participants/s# {"name":"Maeve"}`,
-			`POST /api/keys {"name":"k#","scopes":["weddings:write","weddings:read"],"owner":{"supplierId":"s#"},"channels":["supplier:dashboard:{supplierId}"]}`,
-			`PATCH /api/weddings/w# {"status":"cancelled"} | Authorization: Bearer $bound`,
-		},
+		name: "accept proposal", setup: cancelledBySupplier,
+		request: `POST /api/weddings/w#/conflicts/status/accept`, want: "w# has Maeve; wedding w# Orangery cancelled",
+		refused: []string{`POST /api/weddings/w#/conflicts/status/accept?value=postponed`},
+	}, {
+		name: "undo", setup: slices.Concat([]string{`PATCH /api/settings {"movedBy":"anyone"}`}, cancelledBySupplier),
+		request: `POST /api/weddings/w#/conflicts/status/undo`, want: "w# has Maeve; " + orangery,
 		refused: []string{`POST /api/weddings/w#/conflicts/status/undo?value=postponed`},
 	}}
 }
