@@ -110,8 +110,10 @@ func unknownParticipant(id, participant string) error {
 const decidesParticipants = "only the product decides who works on a wedding"
 
 func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*body[Participant], error) {
-	if _, _, err := a.visibleWedding(ctx, in.ID); err != nil && callerOf(ctx).Plans() { // any other caller is refused below
-		return nil, err
+	if callerOf(ctx).Plans() { // any other caller is refused below
+		if err := a.requireWedding(ctx, in.ID); err != nil {
+			return nil, err
+		}
 	}
 	p, err := a.storeParticipant(ctx, in)
 	if err != nil {

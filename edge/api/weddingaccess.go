@@ -106,6 +106,19 @@ func (a *API) visibleWedding(ctx context.Context, id string) (*wedding.Wedding, 
 	return w, viewer, err
 }
 
+// requireWedding returns a problem unless the caller sees the wedding. It waits for an event that may be about to create it.
+func (a *API) requireWedding(ctx context.Context, id string) error {
+	_, _, err := a.visibleWedding(ctx, id)
+	if err == nil || a.cfg.Weddings == nil {
+		return err
+	}
+	routing, cancel := context.WithTimeout(ctx, logWait)
+	defer cancel()
+	_ = a.cfg.Weddings.AwaitAccepted(routing) // a backlog of other weddings must not hold up the answer
+	_, _, err = a.visibleWedding(ctx, id)
+	return err
+}
+
 // managedWedding is like visibleWedding, but requires a planner; see requirePlanner.
 func (a *API) managedWedding(ctx context.Context, id, why string) (*wedding.Wedding, error) {
 	if err := requirePlanner(ctx, why); err != nil {

@@ -110,6 +110,20 @@ func TestASystemThatFollowsChangesGetsTheCancellation(t *testing.T) {
 	a.wantMailsTo("desk@studio.test", 0)
 }
 
+func TestAParticipantCanFollowTheEventThatCreatesTheWedding(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	for i := range 20 {
+		id := fmt.Sprint("new", i)
+		a.Do(func() {
+			a.tryUnsettled("POST /api/channels/journey:milestone:"+id+"/publish", `{"type":"timeline.updated","payload":{"coupleId":%q,"venue":"Barn"}}`, id)
+			if status, text := a.tryUnsettled("PUT /api/weddings/"+id+"/participants/9", `{}`); status != http.StatusOK {
+				t.Errorf("adding a participant to %s: %d %s", id, status, text)
+			}
+		})
+	}
+}
+
 func TestAMissingAddressAndTooManyGuestsNeedThePlanner(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)

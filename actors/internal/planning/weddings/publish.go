@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
@@ -77,4 +78,21 @@ func (c *Client) AwaitEarlierEdits(ctx context.Context, w *wedding.Wedding) erro
 // deliveries that the current mappings would send. It publishes and stores nothing.
 func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channels []string) (all []keeper.Notification) {
 	return c.s.PreviewPatch(w, events, channels)
+}
+
+// AwaitAccepted returns when the events that the log has now are routed, whichever their channels.
+func (c *Client) AwaitAccepted(ctx context.Context) error {
+	_, last, err := c.s.Journal.Bounds(ctx)
+	if err != nil {
+		return err
+	}
+	for {
+		routed, err := c.s.Journal.RoutedUpTo(ctx)
+		if routed >= last || err != nil {
+			return err
+		}
+		if !backoff.Sleep(ctx, 50*time.Millisecond) {
+			return ctx.Err()
+		}
+	}
 }
