@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -347,6 +348,23 @@ func TestLeaderKeepsItsLeasesThroughAnOutageOfTheLog(t *testing.T) {
 		advance(ttl)
 		if !held.Valid() {
 			t.Fatal("the lease was taken from a node that renewed it a moment later")
+		}
+	})
+}
+
+func TestClaimFollowsAReconnectSoonWhateverTheTTL(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, store *fakeStore) {
+		t.Helper()
+		a := store.nodeWithTTL(t, "a", time.Hour)
+		for _, name := range []string{"before the session", "during the session"} {
+			a.disconnected.Store(true)
+			time.AfterFunc(100*time.Millisecond, func() { a.disconnected.Store(false) })
+			start := time.Now()
+			mustClaim(t, a.Leases, strings.ReplaceAll(name, " ", "-"))
+			if took := time.Since(start); took > time.Second {
+				t.Errorf("%s, a claim took %v after an outage of 100ms", name, took)
+			}
 		}
 	})
 }

@@ -55,10 +55,16 @@ type fakeNode struct {
 
 	up, down      atomic.Bool  // requests or responses are paused
 	watch, get    atomic.Bool  // the watch or Get is paused
+	disconnected  atomic.Bool  // requests fail immediately
 	suspendedTime atomic.Int64 // added to the node's clock
 }
 
 func (s *fakeStore) node(t *testing.T, name string) *fakeNode {
+	t.Helper()
+	return s.nodeWithTTL(t, name, ttl)
+}
+
+func (s *fakeStore) nodeWithTTL(t *testing.T, name string, ttl time.Duration) *fakeNode {
 	t.Helper()
 	n, boot := &fakeNode{store: s, done: t.Context().Done()}, time.Now()
 	n.Leases = lease.New(lease.Config{Store: n, Node: name, TTL: ttl, Clock: func() time.Duration {
@@ -90,6 +96,9 @@ func (n *fakeNode) pass(fault *atomic.Bool) bool {
 
 // roundTrip runs do on the store. As on a real network, a paused request is applied even after ctx is done.
 func (n *fakeNode) roundTrip(ctx context.Context, do func() (stream.Value, error)) (stream.Value, error) {
+	if n.disconnected.Load() {
+		return stream.Value{}, stream.ErrUnavailable
+	}
 	type response struct {
 		value stream.Value
 		err   error

@@ -228,8 +228,11 @@ func (l *Leases) failed(ctx context.Context, key string, err error) (again time.
 	case ctx.Err() == nil && l.alive() == nil:
 		l.log.Warn().Err(err).Str("key", key).Msg("failed to write a lease; retrying")
 	}
-	return l.ttl / 16
+	return l.retryDelay()
 }
+
+// retryDelay returns the delay before a failed request is repeated. A long TTL does not make an outage last longer.
+func (l *Leases) retryDelay() time.Duration { return min(l.ttl/16, time.Second) }
 
 // refresh rereads a key. It uses a short timeout and ignores errors, because the log may have no leader,
 // and the watch will deliver the value eventually.
@@ -274,7 +277,7 @@ func (l *Leases) watch(ctx context.Context) {
 	for ctx.Err() == nil && l.alive() == nil {
 		if err := l.store.Watch(ctx, l.observe, ready); ctx.Err() == nil && l.alive() == nil {
 			l.log.Warn().Err(err).Msg("failed to load the leases; retrying")
-			backoff.Sleep(ctx, l.ttl/4)
+			backoff.Sleep(ctx, 4*l.retryDelay())
 		}
 	}
 }

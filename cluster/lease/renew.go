@@ -93,7 +93,7 @@ func (l *Leases) renew(ctx context.Context) (again time.Duration) {
 		l.log.Debug().Err(err).Dur("left", l.left()).Msg("failed to renew leases; retrying")
 	}
 	l.grace.Store(int64(l.now() + l.ttl))
-	return l.ttl / 16
+	return l.retryDelay()
 }
 
 // renewed extends the leases to one TTL after the renewal was sent.
