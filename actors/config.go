@@ -81,7 +81,10 @@ type Config struct {
 	Reminders  wedding.Reminders // off by default
 	Preflight  wedding.PreflightSchedule
 
-	MaxInFlight    int                    // concurrent calls to vendors on this node; default 100
+	MaxInFlight     int // concurrent calls to vendors on this node, each of which needs an open file; default 4,000
+	CallsPerHost    int // concurrent calls to one host; see delivery.Gate
+	MailConnections int // the connections that Caller opens for one mail account; default 3
+
 	Hold           int                    // deliveries that an integration keeps in memory; default 256
 	HoldBytes      int                    // it may keep more while their total size is below this; default 2 MiB if Hold is not set, otherwise 0
 	MaxHops        int                    // events caused by a longer chain of deliveries are skipped; default 8
@@ -112,7 +115,7 @@ func (c Config) WithDefaults() Config {
 	if c.Now == nil {
 		c.Now = c.Clock.Now
 	}
-	c.MaxInFlight = cmp.Or(c.MaxInFlight, 100)
+	c.MaxInFlight = cmp.Or(c.MaxInFlight, delivery.NodeCalls)
 	if c.Hold == 0 {
 		c.HoldBytes = cmp.Or(c.HoldBytes, 2<<20)
 	}
@@ -139,6 +142,9 @@ func (c *Config) Validate() error {
 	}
 	if c.MaxInFlight < 1 || c.Hold < 1 || c.MaxHops < 1 {
 		return fmt.Errorf("actors: MaxInFlight %d, Hold %d and MaxHops %d must be at least 1", c.MaxInFlight, c.Hold, c.MaxHops)
+	}
+	if c.CallsPerHost < 0 || c.MailConnections < 0 {
+		return fmt.Errorf("actors: CallsPerHost %d and MailConnections %d must not be negative", c.CallsPerHost, c.MailConnections)
 	}
 	for name, d := range map[string]time.Duration{
 		"Timeout": c.Timeout, "ParkLimit": c.ParkLimit, "PassivateAfter": c.PassivateAfter,

@@ -46,6 +46,31 @@ func TestHangingOwnerHoldsOnlyItsShareOfSlots(t *testing.T) {
 	testkit.EventuallyEqual(t, "all slots to be free", 0, n.InFlight)
 }
 
+func TestDefaultLimitsOnConcurrentCalls(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		edit func(*event.Integration)
+		want int
+	}{
+		"a supplier's system":   {func(*event.Integration) {}, 20},
+		"the product's backend": {func(in *event.Integration) { in.Owner, in.Everybody = nil, true }, 100},
+		"a raised limit":        {func(in *event.Integration) { in.Limits.MaxInFlight = 110 }, 110},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n, vendor, respond := start(t, func(c *actors.Config) { c.Timeout = time.Hour }), newSink(t), make(chan struct{})
+			defer close(respond)
+			vendor.answers(func(receipt) int { <-respond; return http.StatusOK })
+			n.connect("band", vendor, c.edit)
+			const lanes = 120
+			for i := range lanes {
+				n.publish("band", fmt.Sprint("x", i), 0, 1)
+			}
+			n.health("band", func(h event.Health) bool { return h.InFlight == c.want && h.Waiting == lanes-c.want })
+		})
+	}
+}
+
 func TestQuickVendorPassesTheBacklogsOfSlowOnes(t *testing.T) {
 	t.Parallel()
 	n, slow, quick := start(t, func(c *actors.Config) { c.MaxInFlight, c.Timeout = 1, time.Hour }), newSink(t), newSink(t)

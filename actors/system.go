@@ -51,7 +51,9 @@ func New(cfg Config) (*System, error) {
 	s := &System{
 		cfg:       cfg,
 		directory: tree.NewDirectory(cfg.Node, cfg.Journal, cfg.Placement),
-		gate:      delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
+		gate: delivery.NewGate(delivery.GateConfig{
+			Slots: cfg.MaxInFlight, OwnerPercent: cfg.Owners.CallPercent, HostCalls: cfg.CallsPerHost, MailConnections: cfg.MailConnections,
+		}),
 	}
 	s.metrics = metrics.New(cfg.Metrics, s.gate, s.directory)
 	s.wireRuntime()

@@ -39,5 +39,9 @@ func (c *chain[T]) remove(l *link[T]) {
 	c.n--
 }
 
-// leave removes a link from the chain that it is in.
-func (l *link[T]) leave() { l.list.remove(l) }
+// leave removes a link from the chain that it is in, if any.
+func (l *link[T]) leave() {
+	if l.list != nil {
+		l.list.remove(l)
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/delivery"
@@ -52,14 +51,14 @@ func TestHeavyLanesGoLastInTheirClassAndNeverStarve(t *testing.T) {
 
 func TestGateServesClassesInOrderAndStarvesNone(t *testing.T) {
 	t.Parallel()
-	gate := delivery.NewOwnerGate(1, 100)
-	gate.TryAcquireFor("", "first", 0)
+	gate := delivery.NewGate(delivery.GateConfig{Slots: 1})
+	gate.TryAcquire(delivery.Call{ID: "first"})
 	var served []string
 	for class := priority.Bulk; class <= priority.Urgent; class++ {
 		for _, owner := range []string{"ann", "bob"} {
 			for i := range 20 {
 				id := fmt.Sprint(class, " ", owner, " ", i)
-				gate.TryAcquireAs(class, owner, "", "", id, 0)
+				gate.TryAcquire(delivery.Call{ID: id, Owner: owner, Class: class})
 				gate.Wait(id, func() { served = append(served, id) })
 			}
 		}
@@ -83,17 +82,18 @@ func TestGateServesClassesInOrderAndStarvesNone(t *testing.T) {
 
 func TestGateServesALightCallBeforeHeavyOnes(t *testing.T) {
 	t.Parallel()
-	gate := delivery.NewOwnerGate(1, 100)
-	gate.TryAcquireFor("", "first", 0)
+	gate := delivery.NewGate(delivery.GateConfig{Slots: 1})
+	gate.TryAcquire(delivery.Call{ID: "first"})
 	var served []string
-	wait := func(acquire func(priority.Class, string, string, string, string, int) bool, class priority.Class, id string) {
-		acquire(class, "", "", "", id, 0)
-		gate.Wait(id, func() { served = append(served, id) })
+	for _, c := range []delivery.Call{
+		{ID: "bulk", Class: priority.Bulk},
+		{ID: "heavy", Heavy: true},
+		{ID: "light"},
+		{ID: "urgent", Class: priority.Urgent, Heavy: true},
+	} {
+		gate.TryAcquire(c)
+		gate.Wait(c.ID, func() { served = append(served, c.ID) })
 	}
-	wait(gate.TryAcquireAs, priority.Bulk, "bulk")
-	wait(gate.TryAcquireHeavy, priority.Normal, "heavy")
-	wait(gate.TryAcquireAs, priority.Normal, "light")
-	wait(gate.TryAcquireHeavy, priority.Urgent, "urgent")
 	gate.Release("first")
 	for i := range 4 {
 		gate.Leave(served[i])
@@ -103,58 +103,12 @@ func TestGateServesALightCallBeforeHeavyOnes(t *testing.T) {
 	}
 }
 
-func TestGateIsCongestedOnlyIfItsSlotsAreTheLimit(t *testing.T) {
-	t.Parallel()
-	const brisk = 300 * time.Millisecond
-	for name, c := range map[string]struct {
-		callers, hanging, limit int
-		owner, account          string
-		latency                 time.Duration
-		want                    bool
-	}{
-		"many callers":    {callers: 300, latency: brisk, want: true},
-		"slow vendors":    {callers: 300, latency: 3 * time.Second},
-		"hanging vendors": {callers: 20, hanging: 90, latency: 30 * time.Millisecond},
-		"own limits":      {callers: 95, limit: 1, latency: brisk},
-		"one owner":       {callers: 300, owner: "ann", latency: brisk / 5},
-		"one account":     {callers: 300, account: "office", latency: brisk / 5},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
-				gate := delivery.NewOwnerGate(100, 25)
-				for i := range c.hanging {
-					gate.TryAcquireFor("", fmt.Sprint("hanging", i), 0)
-				}
-				var calls []string
-				for range 50 {
-					<-time.After(c.latency)
-					for _, id := range calls {
-						gate.Heard(id, true)
-						gate.Release(id)
-					}
-					calls = nil
-					for i := range 2 * c.callers {
-						if id := fmt.Sprint(i % c.callers); gate.TryAcquireThrough(c.owner, "", c.account, id, c.limit) {
-							calls = append(calls, id)
-						}
-					}
-				}
-				<-time.After(c.latency / 2)
-				if got := gate.Congested(); got != c.want {
-					t.Errorf("congested is %t with %d slots in use, want %t", got, gate.InUse(), c.want)
-				}
-			})
-		})
-	}
-}
-
 func TestOneHangingHostDoesNotMakeTheGateFull(t *testing.T) {
 	t.Parallel()
 	for hosts, want := range map[int]bool{1: false, 300: true} {
-		gate := delivery.NewOwnerGate(100, 25)
+		gate := delivery.NewGate(delivery.GateConfig{Slots: 100, OwnerPercent: 25})
 		for i := range 300 {
-			gate.TryAcquireAt("", fmt.Sprint("host", i%hosts), fmt.Sprint(i), 0)
+			gate.TryAcquire(delivery.Call{ID: fmt.Sprint(i), Host: fmt.Sprint("host", i%hosts)})
 		}
 		if got := gate.Full(); got != want {
 			t.Errorf("full is %t with %d hosts, want %t", got, hosts, want)
@@ -164,20 +118,19 @@ func TestOneHangingHostDoesNotMakeTheGateFull(t *testing.T) {
 
 func TestGateWakesOnlyAsManyAsTheirHostHasRoomFor(t *testing.T) {
 	t.Parallel()
-	gate := delivery.NewOwnerGate(100, 25)
+	gate := delivery.NewGate(delivery.GateConfig{Slots: 100, OwnerPercent: 25})
 	var woken []string
 	for i := range 300 {
-		if id := fmt.Sprint(i); !gate.TryAcquireAt("", "crm", id, 0) {
+		if id := fmt.Sprint(i); !gate.TryAcquire(delivery.Call{ID: id, Host: "crm"}) {
 			gate.Wait(id, func() { woken = append(woken, id) })
 		}
 	}
-	gate.Heard("0", true)
 	gate.Release("0")
-	if len(woken) != 2 {
-		t.Errorf("a response woke %d integrations, want one for its slot and one more", len(woken))
+	if len(woken) != 1 {
+		t.Errorf("a response woke %d integrations, want one", len(woken))
 	}
 	for _, id := range woken {
-		if !gate.TryAcquireAt("", "crm", id, 0) {
+		if !gate.TryAcquire(delivery.Call{ID: id, Host: "crm"}) {
 			t.Errorf("integration %s was woken in vain", id)
 		}
 	}

@@ -19,11 +19,11 @@ func Held(l *KeyedLimiter) int {
 	return due.FieldByName("newer").Len() + due.FieldByName("older").Len()
 }
 
-// Guests is how many integrations, owners and accounts the gate remembers.
+// Guests is how many integrations, owners, hosts and accounts the gate remembers.
 func Guests(g *Gate) int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.entries) + len(g.owners) + len(g.accounts)
+	return len(g.entries) + len(g.owners) + len(g.hosts) + len(g.accounts)
 }
 
 // Kept reports whether the lanes keep a map.

@@ -1,12 +1,28 @@
 package delivery
 
 import (
+	"cmp"
 	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/base/turns"
 	"github.com/wedsync/wedsync/actors/priority"
 )
+
+// The default limits on concurrent calls.
+const (
+	NodeCalls    = 4000 // of a node
+	HostCalls    = 100  // to one host
+	OwnedCalls   = 20   // of an integration with an owner, such as a supplier's system
+	UnownedCalls = 100  // of an integration without one, such as the product's backend
+)
+
+// slotsPerConnection is how many slots a mail account may hold for each of its connections. More mails would only wait for a
+// connection, where owners do not take turns.
+const slotsPerConnection = 7
+
+// firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.
+const firstCallFactor = 4
 
 // reservationTTL is how long a slot stays reserved for a woken integration before it is offered to the next one.
 const reservationTTL = time.Second
@@ -15,48 +31,64 @@ const reservationTTL = time.Second
 // while it has fewer calls in flight than ownerReserve times the unused part of the share.
 const ownerReserve = 4
 
+// GateConfig configures a Gate.
+type GateConfig struct {
+	Slots           int // default NodeCalls
+	OwnerPercent    int // the share of the slots that one owner may hold, which is at least one slot; default 100
+	HostCalls       int // default HostCalls
+	MailConnections int // as in SenderConfig
+}
+
+// Call describes the call for which an integration wants a slot. Only ID is required.
+type Call struct {
+	ID      string // of the integration
+	Owner   string
+	Host    string
+	Account string // the mail account whose connections it uses
+	Limit   int    // on the integration's calls in flight; 0 means no limit
+	Class   priority.Class
+	Heavy   bool // it waits for the other calls of its class
+}
+
 // Gate divides the node's call slots among owners, and then among each owner's integrations, so that none can
 // starve the others. An integration without an owner counts as an owner of its own.
 //
-// An owner may take a slot only while it holds fewer than there are free slots. One busy owner therefore gets at
-// most half of the slots. With n busy owners, each gets capacity/(n+1), and as many stay free. A call cannot be
-// preempted, so NewOwnerGate also sets a fixed share for each owner. One integration gets about four fifths of it.
+// A call cannot be interrupted, so the last quarter of the slots is kept for first calls: those of integrations that have no
+// call in flight. A first call also passes its host's limit, because many suppliers share a host, until that host leaves only
+// a fifth of the slots to the others.
 //
-// The integrations of many owners may call the same host. Together they follow the rule for one owner, except that an
-// integration's first call may go on until a fifth of the slots is left. Once half of all slots are in use, a further call starts
-// only if its host holds fewer than two. A host gets more only by responding; see Heard. Hosts that hang therefore leave room for the others.
-//
-// The calls through a mail account wait for its few connections, so together they get at most a fifth of the slots that
-// the others leave.
+// An owner may take a slot only while it holds fewer than there are free slots, and fewer than its share. One integration
+// gets about four fifths of that share. A mail account's slots are in proportion to its connections.
 //
 // An integration that is refused joins its owner's queue. When slots become free, higher classes go first, and then
 // calls that are not heavy. None starves, and owners with equal calls take turns. The limits above apply to all. Eligible
 // integrations are woken in order, each with a slot reserved for it. A woken integration must call
-// TryAcquireFor, or Leave if it has nothing to send. Otherwise its reservation expires after a second.
+// TryAcquire, or Leave if it has nothing to send. Otherwise its reservation expires after a second.
 //
-//	if gate.TryAcquireFor(owner, id, limit) {
+//	if gate.TryAcquire(call) {
 //		// Start the call, and call Release(id) when it finishes.
 //	} else {
-//		gate.Wait(id, wake) // wake should trigger another TryAcquireFor
+//		gate.Wait(id, wake) // wake should trigger another TryAcquire
 //	}
 //
 // Gate is safe for concurrent use. It keeps no state for integrations that are not queued and have no calls in
 // flight.
 type Gate struct {
+	capacity     int
+	share        int // slots that one owner may hold
+	hostCalls    int
+	accountSlots int
+
 	mu       sync.Mutex
-	capacity int
-	share    int // slots that one owner may hold
 	taken    int
 	queued   int // integrations in the owners' queues
 	entries  map[string]*gateEntry
 	owners   map[string]*gateOwner
-	hosts    map[string]gateHost // those with slots taken or reserved
-	accounts map[string]int      // slots taken or reserved, by mail account
+	hosts    slotCounts
+	accounts slotCounts
 	ranks    turns.Turns
 	turns    turns.ByRank[chain[*gateOwner]] // the owners with a queue, in the order in which they are served
 	reserved chain[*gateEntry]               // integrations with a reserved slot, oldest reservation first
-	calling  chain[*gateEntry]               // integrations with calls in flight
-	ended    recentCount                     // calls
 	wakes    []func()                        // to call once mu is unlocked
 }
 
@@ -69,25 +101,18 @@ type gateOwner struct {
 	turn    turns.ByRank[link[*gateOwner]]  // its place in Gate.turns, unless the queue is empty
 }
 
-// gateHost is the gate's state for one host.
-type gateHost struct {
-	inFlight int
-	reserved int
-	earned   int // the slots that it may hold, however few are free
+// slotCounts has the slots that are taken or reserved, by name. The empty name has none.
+type slotCounts map[string]int
+
+func (c slotCounts) add(name string, slots int) {
+	if name == "" {
+		return
+	}
+	c[name] += slots
+	if c[name] == 0 {
+		delete(c, name)
+	}
 }
-
-// held returns the slots taken or reserved.
-func (h gateHost) held() int { return h.inFlight + h.reserved }
-
-// firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.
-const firstCallFactor = 4
-
-// startingSlots is how many slots a host may hold before it responds, if half of all slots are in use and an integration already has
-// a call in flight. With one, the gate would forget the host after each response.
-const startingSlots = 2
-
-// accountFactor is how many slots must be free for each one that a mail account holds.
-const accountFactor = 4
 
 // gateEntry is the gate's state for one integration.
 type gateEntry struct {
@@ -96,63 +121,40 @@ type gateEntry struct {
 	host             string // "" if it is unknown
 	account          string // "" unless it sends mail
 	inFlight         int
-	limit            int              // from the last TryAcquireFor; 0 means no limit
-	rank             turns.Rank       // from the last request
-	progressAt       time.Time        // of its last response, or when it began calling
-	calls            link[*gateEntry] // its place in Gate.calling
+	limit            int        // from the last request; 0 means no limit
+	rank             turns.Rank // from the last request
 	wake             func()
 	reservedAt       time.Time
 	link[*gateEntry] // its place in its owner's queue, or among the reservations
 }
 
-// NewOwnerGate returns a gate with the given number of slots, or 100 if capacity is not positive. One owner never holds
-// more than percent of the slots. The share is at least one slot.
-func NewOwnerGate(capacity, percent int) *Gate {
-	if capacity <= 0 {
-		capacity = 100
-	}
+// NewGate returns a gate. Zero fields of cfg take their defaults.
+func NewGate(cfg GateConfig) *Gate {
+	capacity := cmp.Or(cfg.Slots, NodeCalls)
 	return &Gate{
-		capacity: capacity, share: max(capacity*percent/100, 1),
-		entries: make(map[string]*gateEntry), owners: make(map[string]*gateOwner), hosts: make(map[string]gateHost),
-		accounts: make(map[string]int),
+		capacity:     capacity,
+		share:        max(capacity*cmp.Or(cfg.OwnerPercent, 100)/100, 1),
+		hostCalls:    cmp.Or(cfg.HostCalls, HostCalls),
+		accountSlots: slotsPerConnection * cmp.Or(cfg.MailConnections, defaultMailConnections),
+		entries:      make(map[string]*gateEntry),
+		owners:       make(map[string]*gateOwner),
+		hosts:        make(slotCounts),
+		accounts:     make(slotCounts),
 	}
 }
 
-// TryAcquireFor is like TryAcquireAt for an integration whose host is unknown.
-func (g *Gate) TryAcquireFor(owner, id string, limit int) bool {
-	return g.TryAcquireAt(owner, "", id, limit)
-}
-
-// TryAcquireAt is like TryAcquireThrough for an integration without a mail account.
-func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
-	return g.TryAcquireThrough(owner, host, "", id, limit)
-}
-
-// TryAcquireThrough is like TryAcquireAs for a call of the normal class.
-func (g *Gate) TryAcquireThrough(owner, host, account, id string, limit int) bool {
-	return g.TryAcquireAs(priority.Normal, owner, host, account, id, limit)
-}
-
-// TryAcquireAs tries to take a slot for an owner's integration and reports whether it succeeded. The integration
-// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
-func (g *Gate) TryAcquireAs(class priority.Class, owner, host, account, id string, limit int) bool {
-	return g.tryAcquire(turns.RankOf(class, false), owner, host, account, id, limit)
-}
-
-// TryAcquireHeavy is like TryAcquireAs for a heavy call, which waits for the other calls of its class.
-func (g *Gate) TryAcquireHeavy(class priority.Class, owner, host, account, id string, limit int) bool {
-	return g.tryAcquire(turns.RankOf(class, true), owner, host, account, id, limit)
-}
-
-func (g *Gate) tryAcquire(rank turns.Rank, owner, host, account, id string, limit int) bool {
+// TryAcquire tries to take a slot for a call, and reports whether it succeeded. If it is refused, the integration joins the
+// queue; see Wait.
+func (g *Gate) TryAcquire(c Call) bool {
+	rank := turns.RankOf(c.Class, c.Heavy)
 	g.lock()
 	defer g.unlock()
-	v := g.entry(owner, id)
-	v.limit = limit
-	if v.owner.name != owner { // the integration has a new owner, who takes over its calls
+	v := g.entry(c.Owner, c.ID)
+	v.limit = c.Limit
+	if v.owner.name != c.Owner { // the integration has a new owner, who takes over its calls
 		g.unlist(v)
 		g.disown(v)
-		g.adopt(v, owner)
+		g.adopt(v, c.Owner)
 		g.reserve()
 	}
 	reserved := v.list == &g.reserved
@@ -161,7 +163,7 @@ func (g *Gate) tryAcquire(rank turns.Rank, owner, host, account, id string, limi
 	}
 	v.rank = rank
 	if v.inFlight == 0 { // nothing is counted toward its previous host and account
-		v.host, v.account = host, account
+		v.host, v.account = c.Host, c.Account
 	}
 	if !g.mayTake(v) {
 		if v.list == nil {
@@ -174,58 +176,17 @@ func (g *Gate) tryAcquire(rank turns.Rank, owner, host, account, id string, limi
 	}
 	g.unlist(v)
 	v.wake = nil
-	if v.inFlight == 0 {
-		v.progressAt = time.Now()
-		g.calling.push(&v.calls, v)
-	}
 	v.inFlight++
-	v.owner.held++
 	g.taken++
-	g.countAt(v.host, 1, 0)
-	g.countThrough(v.account, 1)
+	g.count(v, 1)
 	return true
 }
 
-// Heard notes whether the host has responded to a call. Call it before Release. A response lets the host hold one more slot
-// than it does now.
-func (g *Gate) Heard(id string, responded bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	v := g.entries[id]
-	if v == nil || v.inFlight == 0 {
-		return
-	}
-	if responded {
-		v.progressAt = time.Now()
-		g.ended.add(v.progressAt)
-	}
-	if v.host != "" {
-		h := g.hosts[v.host]
-		if h.earned = 0; responded {
-			h.earned = h.held() + 1
-		}
-		g.hosts[v.host] = h
-	}
-}
-
-func (g *Gate) countAt(host string, calls, reservations int) {
-	h := g.hosts[host]
-	h.inFlight += calls
-	h.reserved += reservations
-	if h.held() == 0 || host == "" {
-		delete(g.hosts, host)
-	} else {
-		g.hosts[host] = h
-	}
-}
-
-func (g *Gate) countThrough(account string, slots int) {
-	if account == "" {
-		return
-	}
-	if g.accounts[account] += slots; g.accounts[account] == 0 {
-		delete(g.accounts, account)
-	}
+// count adds slots that an integration has taken or reserved to those of its owner, host and account.
+func (g *Gate) count(v *gateEntry, slots int) {
+	v.owner.held += slots
+	g.hosts.add(v.host, slots)
+	g.accounts.add(v.account, slots)
 }
 
 // OwnerLimited reports whether the share of the integration's owner keeps it from taking another slot.
@@ -234,6 +195,14 @@ func (g *Gate) OwnerLimited(id string) bool {
 	defer g.mu.Unlock()
 	v := g.entries[id]
 	return v != nil && v.list != &g.reserved && !g.withinShare(v.owner, v.inFlight)
+}
+
+// HostLimited reports whether the limit on its host's calls keeps the integration from taking another slot.
+func (g *Gate) HostLimited(id string) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	v := g.entries[id]
+	return v != nil && v.list != &g.reserved && g.hostLimited(v)
 }
 
 // Release returns a slot that the integration acquired. It does nothing if the integration has none.
@@ -245,13 +214,8 @@ func (g *Gate) Release(id string) {
 		return
 	}
 	v.inFlight--
-	if v.inFlight == 0 {
-		v.calls.leave()
-	}
-	v.owner.held--
 	g.taken--
-	g.countAt(v.host, -1, 0)
-	g.countThrough(v.account, -1)
+	g.count(v, -1)
 	g.reserve()
 	g.forget(v)
 }
@@ -352,24 +316,36 @@ func (g *Gate) withinShare(o *gateOwner, inFlight int) bool {
 	return o.name == "" || inFlight < ownerReserve*(g.share-o.held)
 }
 
+// onlyReserveLeft reports whether the free slots are kept for first calls.
+func (g *Gate) onlyReserveLeft() bool { return g.free() <= g.capacity/4 }
+
+// hostLimited reports whether an integration's next call would exceed its host's limit. An integration whose own limit is
+// higher has that one instead.
+func (g *Gate) hostLimited(v *gateEntry) bool {
+	return v.inFlight > 0 && g.hosts[v.host] >= max(g.hostCalls, v.limit)
+}
+
 // hostHasRoom reports whether an integration's host may have another call in flight.
 func (g *Gate) hostHasRoom(v *gateEntry) bool {
-	h, room := g.hosts[v.host], g.free()
-	switch {
-	case v.inFlight == 0:
-		room *= firstCallFactor
-	case room <= g.capacity/2:
-		room = min(room, startingSlots)
+	if v.inFlight > 0 {
+		return !g.hostLimited(v)
 	}
-	return h.held() < max(room, h.earned)
+	return g.hosts[v.host] < firstCallFactor*max(g.free(), 1)
 }
 
 func (g *Gate) mayTake(v *gateEntry) bool {
-	if accountFactor*g.accounts[v.account] >= g.free() {
+	if v.inFlight > 0 && g.onlyReserveLeft() {
 		return false
 	}
-	slotAvailable := v.owner.held < g.free() && g.hostHasRoom(v) && g.withinShare(v.owner, v.inFlight)
-	return slotAvailable && v.withinLimit()
+	return v.owner.held < g.free() && g.withinLimits(v)
+}
+
+// withinLimits reports whether an integration lacks nothing but free slots.
+func (g *Gate) withinLimits(v *gateEntry) bool {
+	if !v.withinLimit() || !g.withinShare(v.owner, v.inFlight) {
+		return false
+	}
+	return g.accounts[v.account] < g.accountSlots && g.hostHasRoom(v)
 }
 
 func (v *gateEntry) withinLimit() bool { return v.limit <= 0 || v.inFlight < v.limit }

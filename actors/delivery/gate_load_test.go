@@ -26,7 +26,7 @@ func (c *caller) run(g *delivery.Gate, inFlight *atomic.Int64, most *atomic.Int6
 	ended := make(chan struct{}, 1000)
 	for calls := 0; c.pending > 0 || calls > 0; {
 		for c.pending > 0 {
-			if !g.TryAcquire(c.id, c.limit) {
+			if !g.TryAcquire(delivery.Call{ID: c.id, Limit: c.limit}) {
 				g.Wait(c.id, func() {
 					select {
 					case wake <- struct{}{}:
@@ -68,7 +68,7 @@ func TestGateStuckHog(t *testing.T) {
 	for _, hogs := range []int{0, 1, 3} {
 		synctest.Test(t, func(t *testing.T) {
 			const others, calls, took = 10, 400, 10 * time.Millisecond
-			g := delivery.NewGate(100)
+			g := delivery.NewGate(delivery.GateConfig{Slots: 100})
 			var inFlight, most atomic.Int64
 			stop := make(chan struct{})
 			var wg sync.WaitGroup
@@ -87,8 +87,8 @@ func TestGateStuckHog(t *testing.T) {
 				})
 			}
 			healthy.Wait()
-			// n callers on f slots hold about f*n/(n+1) at once.
-			atOnce := free * others / (others + 1)
+			// Each caller has one call, and more as far as the reserve allows.
+			atOnce := max(free-25, others)
 			ideal := took * others * calls / time.Duration(atOnce)
 			for i, end := range ends {
 				if end > ideal*5/4 || end < ideal*3/5 {
@@ -112,7 +112,7 @@ func TestGateMoreCallersThanSlots(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const callers, calls = 40, 25
-		g := delivery.NewGate(7)
+		g := delivery.NewGate(delivery.GateConfig{Slots: 7})
 		var inFlight, most atomic.Int64
 		var wg sync.WaitGroup
 		begin := time.Now()
@@ -140,7 +140,7 @@ func TestGateMoreCallersThanSlots(t *testing.T) {
 // Callers compete for a few slots in real time. A lost wake-up would block one of them forever.
 func TestGateNoWakeUpIsLost(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewGate(5)
+	g := delivery.NewGate(delivery.GateConfig{Slots: 5})
 	var inFlight, most atomic.Int64
 	var wg sync.WaitGroup
 	for i := range 60 {
@@ -170,21 +170,21 @@ func (c *caller) spin(g *delivery.Gate, inFlight, most *atomic.Int64) {
 
 func BenchmarkGate(b *testing.B) {
 	b.Run("free", func(b *testing.B) {
-		g := delivery.NewGate(100)
+		g := delivery.NewGate(delivery.GateConfig{Slots: 100})
 		b.ReportAllocs()
 		for b.Loop() {
-			if g.TryAcquire("a", 0) {
+			if g.TryAcquire(delivery.Call{ID: "a"}) {
 				g.Release("a")
 			}
 		}
 	})
 	b.Run("full, 1000 in line", func(b *testing.B) {
-		g := delivery.NewGate(100)
+		g := delivery.NewGate(delivery.GateConfig{Slots: 100})
 		ids := make([]string, 1100)
 		holders := make([]int, 0, 100)
 		woken := -1
 		ask := func(i int) {
-			if g.TryAcquire(ids[i], 0) {
+			if g.TryAcquire(delivery.Call{ID: ids[i]}) {
 				holders = append(holders, i)
 				return
 			}

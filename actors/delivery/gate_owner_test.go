@@ -19,9 +19,9 @@ func TestGateOwnerShare(t *testing.T) {
 		{100, 100, 1, 50},
 		{10, 1, 7, 1},
 	} {
-		g := delivery.NewOwnerGate(c.capacity, c.percent)
+		g := delivery.NewGate(delivery.GateConfig{Slots: c.capacity, OwnerPercent: c.percent})
 		for i := range c.integrations {
-			for g.TryAcquireFor("florist", fmt.Sprint(i), 0) {
+			for g.TryAcquire(delivery.Call{ID: fmt.Sprint(i), Owner: "florist"}) {
 			}
 		}
 		if got := g.InUse(); got != c.want {
@@ -30,7 +30,7 @@ func TestGateOwnerShare(t *testing.T) {
 		if got, want := g.OwnerLimited("0"), c.percent < 100; got != want {
 			t.Errorf("%+v: OwnerLimited = %v, want %v", c, got, want)
 		}
-		if !g.TryAcquireFor("baker", "till", 0) || !g.TryAcquire("planner", 0) {
+		if !g.TryAcquire(delivery.Call{ID: "till", Owner: "baker"}) || !g.TryAcquire(delivery.Call{ID: "planner"}) {
 			t.Errorf("%+v: the others get no slot", c)
 		}
 	}
@@ -40,16 +40,16 @@ func TestGateOwnerShare(t *testing.T) {
 func TestGateOwnersTakeTurns(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := delivery.NewOwnerGate(1, 25)
-		g.TryAcquire("busy", 0)
+		g := delivery.NewGate(delivery.GateConfig{Slots: 1, OwnerPercent: 25})
+		g.TryAcquire(delivery.Call{ID: "busy"})
 		var woken []string
 		for _, id := range []string{"a1", "a2", "a3", "a4", "b1", "b2", "c1"} {
-			g.TryAcquireFor(id[:1], id, 0)
+			g.TryAcquire(delivery.Call{ID: id, Owner: id[:1]})
 			g.Wait(id, func() { woken = append(woken, id) })
 		}
 		g.Release("busy")
 		for i := 0; i < len(woken); i++ { //nolint:intrange // woken grows
-			if !g.TryAcquireFor(woken[i][:1], woken[i], 0) {
+			if !g.TryAcquire(delivery.Call{ID: woken[i], Owner: woken[i][:1]}) {
 				t.Fatalf("%s was woken but got no slot", woken[i])
 			}
 			g.Release(woken[i])
@@ -64,7 +64,7 @@ func TestGateOwnersTakeTurns(t *testing.T) {
 func TestGateOwnersRandomly(t *testing.T) {
 	t.Parallel()
 	const integrations, share = 12, 3
-	g, random := delivery.NewOwnerGate(10, 30), rand.New(rand.NewPCG(1, 2))
+	g, random := delivery.NewGate(delivery.GateConfig{Slots: 10, OwnerPercent: 30}), rand.New(rand.NewPCG(1, 2))
 	var owner, held [integrations]int
 	for range 20_000 {
 		i := random.IntN(integrations)
@@ -74,7 +74,7 @@ func TestGateOwnersRandomly(t *testing.T) {
 			if op == 0 {
 				owner[i] = random.IntN(3)
 			}
-			if !g.TryAcquireFor(fmt.Sprint("o", owner[i]), id, 0) {
+			if !g.TryAcquire(delivery.Call{ID: id, Owner: fmt.Sprint("o", owner[i])}) {
 				continue
 			}
 			held[i]++

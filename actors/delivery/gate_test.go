@@ -12,7 +12,7 @@ import (
 
 // takeAll takes slots until one is refused, and returns how many it got.
 func takeAll(g *delivery.Gate, id string, limit int) (n int) {
-	for g.TryAcquire(id, limit) {
+	for g.TryAcquire(delivery.Call{ID: id, Limit: limit}) {
 		n++
 	}
 	return n
@@ -24,17 +24,17 @@ func TestGateShares(t *testing.T) {
 		{100, 1, 50, 50, 50},
 		{100, 2, 33, 34, 33},
 		{100, 3, 25, 25, 25},
-		{100, 9, 10, 10, 10},
+		{100, 9, 8, 9, 25}, // the reserve
 		{100, 99, 1, 1, 1},
 		{100, 300, 0, 1, 0}, // no hogs any more: each has one or waits
 		{1, 2, 0, 1, 0},
 	} {
-		g := delivery.NewGate(c.capacity)
+		g := delivery.NewGate(delivery.GateConfig{Slots: c.capacity})
 		held := make([]int, c.hogs)
 		for more := true; more; { // they take turns
 			more = false
 			for i := range held {
-				if g.TryAcquire(fmt.Sprint(i), 0) {
+				if g.TryAcquire(delivery.Call{ID: fmt.Sprint(i)}) {
 					held[i]++
 					more = true
 				}
@@ -51,14 +51,14 @@ func TestGateShares(t *testing.T) {
 
 func TestGateDefaultCapacity(t *testing.T) {
 	t.Parallel()
-	if n := takeAll(delivery.NewGate(0), "a", 0); n != 50 {
-		t.Errorf("one alone takes %d, want 50 of 100", n)
+	if n := takeAll(delivery.NewGate(delivery.GateConfig{}), "a", 0); n != 2000 {
+		t.Errorf("one alone takes %d, want 2000 of 4000", n)
 	}
 }
 
 func TestGateLimit(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewGate(100)
+	g := delivery.NewGate(delivery.GateConfig{Slots: 100})
 	if n := takeAll(g, "a", 3); n != 3 {
 		t.Errorf("took %d with a limit of 3", n)
 	}
@@ -71,7 +71,7 @@ func TestGateLimit(t *testing.T) {
 	if woken != 1 {
 		t.Error("not woken when below its limit again")
 	}
-	if !g.TryAcquire("a", 3) || g.TryAcquire("a", 3) {
+	if !g.TryAcquire(delivery.Call{ID: "a", Limit: 3}) || g.TryAcquire(delivery.Call{ID: "a", Limit: 3}) {
 		t.Error("one slot came back, and only one")
 	}
 	if n := takeAll(g, "a", 5); n != 2 { // the limit was raised while it was queued
@@ -83,14 +83,14 @@ func TestGateLimit(t *testing.T) {
 func TestGateTurns(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) { // so that no reservation expires
-		g := delivery.NewGate(1)
-		if !g.TryAcquire("first", 0) {
+		g := delivery.NewGate(delivery.GateConfig{Slots: 1})
+		if !g.TryAcquire(delivery.Call{ID: "first"}) {
 			t.Fatal("an empty gate refuses")
 		}
 		var woken []string
 		ask := func(id string) {
 			t.Helper()
-			if g.TryAcquire(id, 0) {
+			if g.TryAcquire(delivery.Call{ID: id}) {
 				t.Fatalf("%s takes a slot that is not free", id)
 			}
 			g.Wait(id, func() { woken = append(woken, id) })
@@ -108,10 +108,10 @@ func TestGateTurns(t *testing.T) {
 			if last := woken[len(woken)-1]; last != turn {
 				t.Fatalf("woken %v, want %s next", woken, turn)
 			}
-			if g.TryAcquire(holder, 0) || g.TryAcquire("newcomer", 0) {
+			if g.TryAcquire(delivery.Call{ID: holder}) || g.TryAcquire(delivery.Call{ID: "newcomer"}) {
 				t.Fatalf("the slot promised to %s was snatched", turn)
 			}
-			if !g.TryAcquire(turn, 0) {
+			if !g.TryAcquire(delivery.Call{ID: turn}) {
 				t.Fatalf("%s was woken and refused", turn)
 			}
 			holder = turn
@@ -136,9 +136,9 @@ func TestGateTurns(t *testing.T) {
 
 func TestGateTurnBetweenRefusalAndWait(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewGate(1)
-	g.TryAcquire("a", 0)
-	g.TryAcquire("b", 0)
+	g := delivery.NewGate(delivery.GateConfig{Slots: 1})
+	g.TryAcquire(delivery.Call{ID: "a"})
+	g.TryAcquire(delivery.Call{ID: "b"})
 	g.Release("a") // it is b's turn, but b has no callback yet
 	woken := 0
 	g.Wait("b", func() { woken++ })
@@ -160,11 +160,11 @@ func TestGateTurnBetweenRefusalAndWait(t *testing.T) {
 
 func TestGateLeavePassesOn(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewGate(1)
-	g.TryAcquire("a", 0)
+	g := delivery.NewGate(delivery.GateConfig{Slots: 1})
+	g.TryAcquire(delivery.Call{ID: "a"})
 	var woken []string
 	for _, id := range []string{"b", "c", "d"} {
-		g.TryAcquire(id, 0)
+		g.TryAcquire(delivery.Call{ID: id})
 		g.Wait(id, func() { woken = append(woken, id) })
 	}
 	g.Leave("c") // out of the line
@@ -178,15 +178,15 @@ func TestGateLeavePassesOn(t *testing.T) {
 // A busy integration is no longer eligible because another took a slot first. The slot must go to an eligible one.
 func TestGateWokenHogIsPassedOver(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewGate(4)
+	g := delivery.NewGate(delivery.GateConfig{Slots: 4})
 	if n := takeAll(g, "hog", 0); n != 2 {
 		t.Fatalf("the hog has %d of 4", n)
 	}
 	woken := map[string]int{}
 	g.Wait("hog", func() { woken["hog"]++ })
-	g.TryAcquire("a", 0) // one is left, and the hog may not have it
-	g.TryAcquire("b", 0)
-	g.TryAcquire("c", 0)
+	g.TryAcquire(delivery.Call{ID: "a"}) // one is left, and the hog may not have it
+	g.TryAcquire(delivery.Call{ID: "b"})
+	g.TryAcquire(delivery.Call{ID: "c"})
 	g.Wait("c", func() { woken["c"]++ })
 	g.Release("a")
 	if woken["hog"] != 0 || woken["c"] != 1 {
@@ -198,13 +198,13 @@ func TestGateWokenHogIsPassedOver(t *testing.T) {
 func TestGateWokenAndRefused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) { // so that no reservation expires
-		g := delivery.NewGate(4)
+		g := delivery.NewGate(delivery.GateConfig{Slots: 4})
 		var woken []string
 		for _, id := range []string{"a", "b", "x", "y"} {
-			g.TryAcquire(id, 0)
+			g.TryAcquire(delivery.Call{ID: id})
 		}
 		for _, id := range []string{"a", "b"} {
-			g.TryAcquire(id, 0)
+			g.TryAcquire(delivery.Call{ID: id})
 			g.Wait(id, func() { woken = append(woken, id) })
 		}
 		g.Release("x")
@@ -212,7 +212,7 @@ func TestGateWokenAndRefused(t *testing.T) {
 		if want := []string{"a"}; !slices.Equal(woken, want) {
 			t.Fatalf("woken %v, want %v", woken, want)
 		}
-		if g.TryAcquire("a", 1) {
+		if g.TryAcquire(delivery.Call{ID: "a", Limit: 1}) {
 			t.Fatal("a is above its limit")
 		}
 		if want := []string{"a", "b"}; !slices.Equal(woken, want) {
@@ -224,26 +224,26 @@ func TestGateWokenAndRefused(t *testing.T) {
 func TestGateReservationExpires(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := delivery.NewGate(1)
-		g.TryAcquire("a", 0)
+		g := delivery.NewGate(delivery.GateConfig{Slots: 1})
+		g.TryAcquire(delivery.Call{ID: "a"})
 		var woken []string
 		for _, id := range []string{"dead", "b"} {
-			g.TryAcquire(id, 0)
+			g.TryAcquire(delivery.Call{ID: id})
 			g.Wait(id, func() { woken = append(woken, id) })
 		}
 		g.Release("a") // wakes one that is gone and does not answer
 		<-time.After(time.Second)
-		if g.TryAcquire("c", 0) || len(woken) != 1 {
+		if g.TryAcquire(delivery.Call{ID: "c"}) || len(woken) != 1 {
 			t.Fatalf("woken %v; the promise holds for a second", woken)
 		}
 		<-time.After(time.Millisecond)
-		if g.TryAcquire("c", 0) {
+		if g.TryAcquire(delivery.Call{ID: "c"}) {
 			t.Error("a newcomer takes a lapsed promise before those in line")
 		}
-		if want := []string{"dead", "b"}; !slices.Equal(woken, want) || !g.TryAcquire("b", 0) {
+		if want := []string{"dead", "b"}; !slices.Equal(woken, want) || !g.TryAcquire(delivery.Call{ID: "b"}) {
 			t.Errorf("woken %v, want %v", woken, want)
 		}
-		if !slices.Contains(woken, "dead") || g.TryAcquire("dead", 0) {
+		if !slices.Contains(woken, "dead") || g.TryAcquire(delivery.Call{ID: "dead"}) {
 			t.Error("who lost its promise has it")
 		}
 	})

@@ -3,123 +3,91 @@ package delivery_test
 import (
 	"fmt"
 	"testing"
-	"testing/synctest"
 
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
-// takeAt lets integrations of separate owners take as many slots at a host as they can, up to calls each.
-func takeAt(g *delivery.Gate, host string, integrations, calls int) (taken int) {
-	for i := range integrations * calls {
-		id := fmt.Sprint(host, i%integrations)
-		if g.TryAcquireAt("owner-"+id, host, id, 0) {
-			taken++
+// takeAs lets integrations of separate owners take up to calls slots each, one integration after another. Their IDs begin with c.ID.
+func takeAs(g *delivery.Gate, c delivery.Call, integrations, calls int) (taken int) {
+	name := c.ID
+	for i := range integrations {
+		c.ID = fmt.Sprint(name, i)
+		c.Owner = c.ID
+		for range calls {
+			if g.TryAcquire(c) {
+				taken++
+			}
 		}
-		g.Leave(id)
+		g.Leave(c.ID)
 	}
 	return taken
 }
 
-func TestHangingHostLeavesSlotsToOthers(t *testing.T) {
+func TestSlotsOfOneHostOrAccount(t *testing.T) {
 	t.Parallel()
-	for _, tt := range []struct{ integrations, calls, want int }{{500, 1, 80}, {20, 50, 50}} {
-		g := delivery.NewOwnerGate(100, 25)
-		if got := takeAt(g, "hangs", tt.integrations, tt.calls); got != tt.want {
-			t.Errorf("%d integrations with %d calls each took %d slots, want %d", tt.integrations, tt.calls, got, tt.want)
+	for name, tt := range map[string]struct {
+		cfg                       delivery.GateConfig
+		call                      delivery.Call
+		integrations, calls, want int
+	}{
+		"further calls stop at the host's limit": {integrations: 10, calls: 20, want: 100 + 5},
+		"a higher limit for hosts":               {cfg: delivery.GateConfig{HostCalls: 500}, integrations: 10, calls: 20, want: 200},
+		"a higher limit for the integration":     {call: delivery.Call{Limit: 300}, integrations: 1, calls: 500, want: 300},
+		"first calls pass the host's limit":      {integrations: 600, calls: 1, want: 600},
+		"first calls leave a fifth":              {integrations: 5000, calls: 1, want: 3200},
+		"a mail account":                         {call: delivery.Call{Account: "office"}, integrations: 600, calls: 1, want: 21},
+		"a mail account with more connections":   {cfg: delivery.GateConfig{MailConnections: 10}, call: delivery.Call{Account: "office"}, integrations: 600, calls: 1, want: 70},
+	} {
+		g := delivery.NewGate(tt.cfg)
+		tt.call.Host = "crowded"
+		if got := takeAs(g, tt.call, tt.integrations, tt.calls); got != tt.want {
+			t.Errorf("%s: they took %d slots, want %d", name, got, tt.want)
 		}
-		if got := takeAt(g, "healthy", 16, 1); got != 16 {
-			t.Errorf("16 healthy integrations took %d slots", got)
+		if got := takeAs(g, delivery.Call{ID: "healthy", Host: "other"}, 16, 1); got != 16 {
+			t.Errorf("%s: 16 integrations on another host took %d slots", name, got)
 		}
 	}
 }
 
-func TestHostEarnsSlotsByResponding(t *testing.T) {
+func TestFurtherCallIsWokenWhenItsHostHasRoom(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewOwnerGate(100, 25)
-	takeAt(g, "h", 500, 1)
-	finish := func(i int, responded bool) {
-		g.Heard(fmt.Sprint("h", i), responded)
-		g.Release(fmt.Sprint("h", i))
+	g := delivery.NewGate(delivery.GateConfig{})
+	takeAs(g, delivery.Call{Host: "crm"}, 5, 20)
+	rosa := delivery.Call{ID: "rosa", Host: "crm"}
+	if !g.TryAcquire(rosa) || g.TryAcquire(rosa) {
+		t.Fatal("want only a first call at a host that has 100")
 	}
-	next := 1000
-	refill := func() {
-		for ; g.TryAcquireAt("", "h", fmt.Sprint("h", next), 1); next++ {
-		}
-		g.Leave(fmt.Sprint("h", next))
+	if !g.HostLimited("rosa") || g.Full() {
+		t.Errorf("HostLimited is %t and Full is %t, want the host to be the limit", g.HostLimited("rosa"), g.Full())
 	}
-	for i := range 30 {
-		finish(i, true)
-		refill()
+	woken := false
+	g.Wait("rosa", func() { woken = true })
+	g.Release("0")
+	if woken {
+		t.Error("woken while the host has 100 calls")
 	}
-	if g.InUse() != 100 {
-		t.Errorf("a host that responds has %d of 100 slots", g.InUse())
-	}
-	for i := range 30 {
-		finish(30+i, false)
-		refill()
-	}
-	if g.InUse() != 80 {
-		t.Errorf("a host that has stopped responding has %d slots, want 80", g.InUse())
+	g.Release("0")
+	if !woken || !g.TryAcquire(rosa) {
+		t.Errorf("woken is %t; want a second call once the host has 99", woken)
 	}
 }
 
-// Calls that start together also end together, before the woken integrations can take their slots.
-func TestHostKeepsItsSlotsWhenResponsesArriveTogether(t *testing.T) {
+func TestBacklogsLeaveTheReserveToFirstCalls(t *testing.T) {
 	t.Parallel()
-	for responded, want := range map[bool]int{true: 100, false: 80} {
-		synctest.Test(t, func(t *testing.T) { // so that no reservation expires
-			g := delivery.NewOwnerGate(100, 25)
-			var calling, woken []string
-			for i := range 500 {
-				id := fmt.Sprint("h", i)
-				if g.TryAcquireAt("", "h", id, 1) {
-					calling = append(calling, id)
-				} else {
-					g.Wait(id, func() { woken = append(woken, id) })
-				}
-			}
-			for _, id := range calling {
-				g.Heard(id, responded)
-				g.Release(id)
-			}
-			for _, id := range woken {
-				g.TryAcquireAt("", "h", id, 1)
-			}
-			if g.InUse() != want {
-				t.Errorf("with responded = %t, the host has %d slots, want %d", responded, g.InUse(), want)
-			}
-		})
+	g := delivery.NewGate(delivery.GateConfig{OwnerPercent: 25})
+	if got := takeAs(g, delivery.Call{ID: "hangs"}, 230, 20); got != 3000+80 {
+		t.Errorf("230 backlogs took %d slots, want three quarters and 80 first calls", got)
+	}
+	if got := takeAs(g, delivery.Call{ID: "healthy"}, 1000, 2); got != 920 {
+		t.Errorf("the others took %d slots, want the remaining 920", got)
 	}
 }
 
-// If each host took half of the free slots, seven that begin to hang one after another would take them all.
-func TestHostsThatHangInTurnLeaveSlotsToOthers(t *testing.T) {
+func TestFurtherCallsUseTheSlotsAboveTheReserve(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewOwnerGate(100, 25)
-	for i := range 40 {
-		host, id := fmt.Sprint("hangs", i/5), fmt.Sprint("stranger", i)
-		for range 100 {
-			g.TryAcquireAt("", host, id, 0)
-		}
-	}
-	if !g.TryAcquireThrough("rosa", "mail", "account", "address", 0) || !g.TryAcquireAt("uwe", "crm", "webhook", 0) {
-		t.Errorf("%d slots are in use, and a bystander gets none", g.InUse())
-	}
-}
-
-func TestBusyIntegrationEarnsSlotsBesideAHangingHost(t *testing.T) {
-	t.Parallel()
-	g := delivery.NewOwnerGate(100, 25)
-	hanging := takeAt(g, "hangs", 20, 50)
-	for want := 2; want <= 16; want++ {
-		for range 20 {
-			g.TryAcquireAt("rosa", "crm", "webhook", 0)
-		}
-		g.Leave("webhook")
-		if got := g.InUse() - hanging; got != want {
-			t.Fatalf("after %d responses, it has %d calls in flight, want %d", want-2, got, want)
-		}
-		g.Heard("webhook", true)
-		g.Release("webhook")
+	g := delivery.NewGate(delivery.GateConfig{Slots: 100, OwnerPercent: 25})
+	takeAs(g, delivery.Call{ID: "hangs"}, 55, 1)
+	if got := takeAs(g, delivery.Call{ID: "rosa", Host: "crm"}, 1, 16); got != 16 {
+		t.Errorf("%d of 16 calls started while 45 slots were free", got)
 	}
 }

@@ -22,9 +22,7 @@ func (g *Gate) unlist(v *gateEntry) {
 	switch o := v.owner; v.list {
 	case &g.reserved:
 		g.reserved.remove(&v.link)
-		o.held--
-		g.countAt(v.host, 0, -1)
-		g.countThrough(v.account, -1)
+		g.count(v, -1)
 	case o.waiting.Of(v.rank):
 		v.leave()
 		g.queued--
@@ -72,9 +70,7 @@ func (g *Gate) reserve() {
 		}
 		*from.Of(v.rank) = next
 		g.reserved.push(&v.link, v)
-		o.held++
-		g.countAt(v.host, 0, 1)
-		g.countThrough(v.account, 1)
+		g.count(v, 1)
 		v.reservedAt = time.Now()
 		g.wakes = append(g.wakes, v.wake)
 		v.wake = nil

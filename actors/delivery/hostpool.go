@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -21,10 +22,16 @@ const (
 // hostPools keeps the HTTP connections of each host, and replaces them after a failure: the host may have a new address,
 // or a firewall may have dropped them silently. Each host has its own transport, because a transport can close
 // only all of its idle connections, and cannot stop using an HTTP/2 connection that is busy.
+//
+// While more than maxIdle connections are idle, the host that was called longest ago loses its idle ones.
 type hostPools struct {
 	newTransport func() *http.Transport
+	maxIdle      int
+	open         atomic.Int64 // connections, including those that are being dialed
 
 	mu        sync.Mutex
+	calls     int              // in progress
+	used      chain[*hostPool] // the pools that may have idle connections, least recently used first
 	current   map[string]*hostPool
 	nextSweep time.Time
 }
@@ -37,6 +44,7 @@ type hostPool struct {
 	expires   time.Time // it takes no new calls from then on
 	keepUntil time.Time // the earliest expiry, once a call has succeeded
 	succeeded bool
+	use       link[*hostPool] // its place in hostPools.used
 }
 
 // acquire returns the pool for one call. The caller must release it.
@@ -57,6 +65,10 @@ func (h *hostPools) acquire(host string, now time.Time) *hostPool {
 		unused = append(unused, h.sweep(now)...)
 	}
 	p.calls++
+	h.calls++
+	for _, old := range unused {
+		old.use.leave()
+	}
 	h.mu.Unlock()
 	closePools(unused...)
 	return p
@@ -75,11 +87,31 @@ func (h *hostPools) release(p *hostPool, a *event.Answer) {
 		p.expires = p.keepUntil
 	}
 	p.calls--
+	h.calls--
 	unused := p.calls == 0 && h.current[p.host] != p
+	p.use.leave()
+	if !unused {
+		h.used.push(&p.use, p)
+	}
 	h.mu.Unlock()
 	if unused {
 		closePools(p)
 	}
+	for oldest := h.evict(); oldest != nil; oldest = h.evict() {
+		closePools(oldest)
+	}
+}
+
+// evict returns the pool whose idle connections must be closed, or nil if there are few enough.
+func (h *hostPools) evict() *hostPool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.used.n == 0 || int(h.open.Load())-h.calls <= h.maxIdle {
+		return nil
+	}
+	p := h.used.first.value
+	p.use.leave()
+	return p
 }
 
 // sweep removes and returns the pools of hosts that are no longer called. The caller holds mu.

@@ -3,13 +3,17 @@ package delivery_test
 import (
 	"crypto/x509"
 	"fmt"
+	"net"
 	"net/http"
+	"net/http/httptest"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // statusVendor responds over TLS with the status in the path, and describes the connection in headers.
@@ -104,4 +108,36 @@ func TestWhenConnectionsAreReplaced(t *testing.T) {
 	if s.Hosts() != 1 {
 		t.Errorf("the sender remembers %d hosts, want only the one in use", s.Hosts())
 	}
+}
+
+func TestIdleConnectionsHaveOneBound(t *testing.T) {
+	t.Parallel()
+	const maxIdle = 8
+	s := newSender(t, delivery.SenderConfig{MaxIdle: maxIdle})
+	var open atomic.Int64
+	newHost := func() string {
+		v := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.Header().Set("Client", r.RemoteAddr) }))
+		v.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+			open.Add(map[http.ConnState]int64{http.StateNew: 1, http.StateClosed: -1}[state])
+		}
+		v.Start()
+		t.Cleanup(v.Close)
+		return v.URL
+	}
+	client := func(url string) string {
+		a := s.Do(t.Context(), post(url, ""))
+		if a.Status != http.StatusOK {
+			t.Fatalf("got %d, %v", a.Status, a.Err)
+		}
+		return a.Header.Get("Client")
+	}
+	busy := newHost()
+	first := client(busy)
+	for i := range 3 * maxIdle {
+		client(newHost())
+		if client(busy) != first {
+			t.Fatalf("a host in constant use lost its connection after calls to %d others", i+1)
+		}
+	}
+	testkit.EventuallyEqual(t, "the connections that are not kept for mail", maxIdle*3/4, open.Load)
 }

@@ -35,10 +35,12 @@ func loginOf(m *event.Mail) mailLogin {
 // one, so an account never has more connections than turns.
 type mailPool struct {
 	limit   int
+	maxIdle int // of all accounts
 	idleFor time.Duration
 
 	mu       sync.Mutex
 	accounts map[mailLogin]*mailAccount // those with users or idle connections
+	idle     int
 	closed   bool
 	expiries sync.WaitGroup // timers that are set or running
 }
@@ -82,25 +84,27 @@ func (p *mailPool) acquire(ctx context.Context, login mailLogin, patience time.D
 	last := len(a.idle) - 1
 	idle := a.idle[last]
 	a.idle = slices.Delete(a.idle, last, last+1)
+	p.idle--
 	if idle.expiry.Stop() {
 		p.expiries.Done()
 	}
 	return turn, idle.conn, nil
 }
 
-// release ends a turn. It keeps c for the next one, unless c is nil.
+// release ends a turn. It keeps c for the next one, unless c is nil or too many connections are idle.
 func (p *mailPool) release(turn mailTurn, c *mailConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
 	case c == nil:
-	case p.closed:
+	case p.closed, p.idle >= p.maxIdle:
 		c.close()
 	default:
 		a, idle := turn.account, &idleConn{conn: c}
 		p.expiries.Add(1)
 		idle.expiry = time.AfterFunc(p.idleFor, func() { p.expire(a, idle) })
 		a.idle = append(a.idle, idle)
+		p.idle++
 	}
 	p.leave(turn)
 }
@@ -121,6 +125,7 @@ func (p *mailPool) expire(a *mailAccount, idle *idleConn) {
 		return
 	}
 	a.idle = slices.Delete(a.idle, i, i+1)
+	p.idle--
 	turn := mailTurn{a, a.line.Join(turns.RankOf(priority.Normal, false), func() {})}
 	p.mu.Unlock()
 	idle.conn.quit()

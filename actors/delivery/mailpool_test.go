@@ -55,6 +55,19 @@ func TestMailsShareAFewConnections(t *testing.T) {
 	m.want(t, mailCounts{mails: 15, conns: conns, quits: conns})
 }
 
+func TestIdleMailConnectionsHaveOneBound(t *testing.T) {
+	t.Parallel()
+	m, s := newMailServer(t, nil, false, nil), newSender(t, delivery.SenderConfig{MaxIdle: 8})
+	for i := range 10 {
+		mail := m.mail()
+		mail.Grant, mail.Token = event.SecretOf(strconv.Itoa(i)), event.SecretOf("token")
+		wantMailStatus(t, s, mail, 250)
+	}
+	if n := s.MailAccounts(); n != 2 {
+		t.Errorf("%d accounts have an idle connection, want a quarter of 8", n)
+	}
+}
+
 func TestMailConnectionEndsAfterAHundredMails(t *testing.T) {
 	t.Parallel()
 	m, s := newMailServer(t, nil, false, nil), newSender(t, delivery.SenderConfig{})
@@ -200,16 +213,16 @@ func TestMailAccountThatIsBusyDelaysNoOther(t *testing.T) {
 
 func TestMailAccountLeavesCallSlotsToOthers(t *testing.T) {
 	t.Parallel()
-	g, woken := delivery.NewOwnerGate(100, 25), 0
+	g, woken := delivery.NewGate(delivery.GateConfig{}), 0
 	for i := range 200 {
-		if id := strconv.Itoa(i); !g.TryAcquireThrough(id, "smtp", "office", id, 0) {
+		if id := strconv.Itoa(i); !g.TryAcquire(delivery.Call{ID: id, Owner: id, Host: "smtp", Account: "office"}) {
 			g.Wait(id, func() { woken++ })
 		}
 	}
-	if g.Release("0"); g.InUse() != 19 || woken != 1 {
-		t.Errorf("%d slots are in use and %d are offered, want 19 and 1", g.InUse(), woken)
+	if g.Release("0"); g.InUse() != 20 || woken != 1 {
+		t.Errorf("%d slots are in use and %d are offered, want 20 and 1", g.InUse(), woken)
 	}
-	if !g.TryAcquireThrough("", "smtp", "studio", "200", 0) {
+	if !g.TryAcquire(delivery.Call{ID: "200", Host: "smtp", Account: "studio"}) {
 		t.Error("another account on the same server got no slot")
 	}
 	for i := range 201 {

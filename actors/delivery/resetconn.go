@@ -3,6 +3,7 @@ package delivery
 import (
 	"context"
 	"net"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -16,17 +17,21 @@ const resetAfter = 250 * time.Millisecond
 type resetConn struct {
 	net.Conn
 	opened     time.Time
+	uncount    func()       // may be called more than once
 	unanswered atomic.Int64 // when the first write since the last read began, in nanoseconds after opened; 0 if there is none
 }
 
-// dialHTTP connects through the guard.
+// dialHTTP connects through the guard, and counts the connection until it is closed.
 func (s *Sender) dialHTTP(ctx context.Context, network, address string) (net.Conn, error) {
 	opened := time.Now()
+	s.hosts.open.Add(1)
+	uncount := sync.OnceFunc(func() { s.hosts.open.Add(-1) })
 	conn, err := s.Dial(ctx, network, address)
 	if err != nil {
+		uncount()
 		return nil, err
 	}
-	return &resetConn{Conn: conn, opened: opened}, nil
+	return &resetConn{Conn: conn, opened: opened, uncount: uncount}, nil
 }
 
 func (c *resetConn) Write(p []byte) (int, error) {
@@ -43,6 +48,7 @@ func (c *resetConn) Read(p []byte) (int, error) {
 }
 
 func (c *resetConn) Close() error {
+	c.uncount()
 	written := time.Duration(c.unanswered.Load())
 	hangs := written != 0 && time.Since(c.opened)-written >= resetAfter
 	if socket, ok := c.Conn.(*net.TCPConn); ok && hangs {

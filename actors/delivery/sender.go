@@ -30,7 +30,8 @@ type SenderConfig struct {
 	Guard          *Guard           // default: public addresses only
 	UserAgent      string           // used if a call sets none; default "wedsync"
 	Hostname       string           // name sent to mail servers in EHLO; default: the connection's local address
-	MaxIdlePerHost int              // idle connections kept per host; default 100
+	MaxIdle        int              // idle connections kept in all, a quarter of them for mail; default NodeCalls
+	MaxIdlePerHost int              // idle connections kept per host; default HostCalls
 	IdleTimeout    time.Duration    // how long an idle connection is kept; default 90 s, and at most 10 s for SMTP
 	DialTimeout    time.Duration    // applies separately to connecting and to the TLS handshake; default 10 s
 	CallTimeout    time.Duration    // for a call whose context has no deadline, and for SMTP commands before the message body; default 30 s
@@ -51,7 +52,8 @@ func (c SenderConfig) WithDefaults() SenderConfig {
 		c.Guard = NewGuard(nil)
 	}
 	c.UserAgent = cmp.Or(c.UserAgent, "wedsync")
-	c.MaxIdlePerHost = cmp.Or(c.MaxIdlePerHost, 100)
+	c.MaxIdle = cmp.Or(c.MaxIdle, NodeCalls)
+	c.MaxIdlePerHost = cmp.Or(c.MaxIdlePerHost, HostCalls)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, 90*time.Second)
 	c.DialTimeout = cmp.Or(c.DialTimeout, 10*time.Second)
 	c.CallTimeout = cmp.Or(c.CallTimeout, 30*time.Second)
@@ -65,6 +67,8 @@ func (c SenderConfig) WithDefaults() SenderConfig {
 // Validate returns an error that names the first invalid field, its value and the valid range.
 func (c SenderConfig) Validate() error {
 	switch {
+	case c.MaxIdle < 0:
+		return fmt.Errorf("sender: maxIdle is %d; it must be at least 1", c.MaxIdle)
 	case c.MaxIdlePerHost < 0:
 		return fmt.Errorf("sender: maxIdlePerHost is %d; it must be at least 1", c.MaxIdlePerHost)
 	case c.MailConnections < 0:
@@ -94,15 +98,16 @@ type Sender struct {
 // NewSender returns a sender. Zero fields of cfg take their defaults.
 func NewSender(cfg SenderConfig) *Sender {
 	cfg = cfg.WithDefaults()
+	idleMail := max(cfg.MaxIdle/4, 1)
 	s := &Sender{
 		cfg:    cfg,
 		dialer: net.Dialer{Timeout: cfg.DialTimeout, ControlContext: cfg.Guard.Control},
 		tls:    &tls.Config{RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12, ClientSessionCache: tls.NewLRUClientSessionCache(maxTLSSessions)},
-		mail:   &mailPool{limit: cfg.MailConnections, idleFor: min(cfg.IdleTimeout, maxMailIdle), accounts: map[mailLogin]*mailAccount{}},
+		mail:   &mailPool{limit: cfg.MailConnections, maxIdle: idleMail, idleFor: min(cfg.IdleTimeout, maxMailIdle), accounts: map[mailLogin]*mailAccount{}},
 
 		pingTimeout: pingTimeout,
 	}
-	s.hosts = &hostPools{newTransport: s.newTransport, current: map[string]*hostPool{}}
+	s.hosts = &hostPools{newTransport: s.newTransport, maxIdle: cfg.MaxIdle - idleMail, current: map[string]*hostPool{}}
 	return s
 }
 

@@ -127,7 +127,7 @@ type Limits struct {
 	Burst           int      `json:"burst,omitzero"`           // calls allowed in one burst
 	PerRecipient    Duration `json:"perRecipient,omitzero"`    // minimum interval between calls to one recipient
 	RecipientBurst  int      `json:"recipientBurst,omitzero"`  // calls allowed in one burst to one recipient; default 1
-	MaxInFlight     int      `json:"maxInFlight,omitzero"`     // concurrent calls; default: a fair share of the node's call slots
+	MaxInFlight     int      `json:"maxInFlight,omitzero"`     // concurrent calls; default 20, or 100 without an owner
 	WebhooksPerHour int      `json:"webhooksPerHour,omitzero"` // inbound, verified; default 1000
 	Timeout         Duration `json:"timeout,omitzero"`         // timeout of one attempt; default 30 s
 	ParkLimit       Duration `json:"parkLimit,omitzero"`       // a delivery pending for longer is dead-lettered; default 48 h

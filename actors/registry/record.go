@@ -129,7 +129,7 @@ func checkLimits(l event.Limits) error {
 	case l.RecipientBurst < 0:
 		return fmt.Errorf("limits.recipientBurst: is %d; use a positive number, or 0 for the vendor's default", l.RecipientBurst)
 	case l.MaxInFlight < 0:
-		return fmt.Errorf("limits.maxInFlight: is %d; use a positive number, or 0 for a fair share", l.MaxInFlight)
+		return fmt.Errorf("limits.maxInFlight: is %d; use a positive number, or 0 for the default", l.MaxInFlight)
 	case l.WebhooksPerHour < 0:
 		return fmt.Errorf("limits.webhooksPerHour: is %d; use a positive number, or 0 for the default", l.WebhooksPerHour)
 	case l.PerDay < 0:

@@ -58,7 +58,6 @@ var technical = []string{
 	"edge/api/internal/importer/row.go",
 	"edge/portal/legacy.go",
 	// Sharing the CPU, call slots and writes.
-	"actors/delivery/deprecated_congestion.go",
 	"actors/delivery/gate.go",
 	"actors/delivery/gatequeue.go",
 	"actors/incidents/pending.go",

@@ -50,6 +50,9 @@ func (c configCheckCmd) Run(w cli.World, p cli.Printer) error {
 	if err != nil {
 		return err
 	}
+	if cfg.Delivery.MaxConcurrentWebhooks == 100 { // the example file of 1.7 and earlier has this line
+		w.Warn("delivery.maxConcurrentWebhooks is 100, so slow vendors can delay all others; remove the setting to allow up to 4,000 calls")
+	}
 	s := configSummary{Addr: cfg.HTTP.Addr, Data: data, File: c.Config, Variables: strings.Join(variablesRead(w.Environ), ", ")}
 	if _, err := os.Stat("wedsync.yaml"); err == nil && s.File == "" {
 		s.File = "wedsync.yaml"

@@ -24,6 +24,7 @@ func TestConfigIsCheckedByCommand(t *testing.T) {
 		{[]string{"-c", file}, 0, "valid: the node listens on 127.0.0.1:8080", ""},
 		{[]string{"-c", file, "--addr", "127.0.0.1:9", "--data", "/srv/wedsync", "--json"}, 0, `"data": "/srv/wedsync"`, ""},
 		{[]string{"-c", file, "--set", "log.eventAge=2m", "--log-level", "loud"}, exitUsage, "", "log.eventAge"},
+		{[]string{"-c", file, "--set", "delivery.maxConcurrentWebhooks=100"}, 0, "valid", "maxConcurrentWebhooks is 100"},
 		{[]string{"-c", file + ".yml"}, exitFailed, "", file + ".yml"},
 	} {
 		got := wedsync(t, append([]string{"config", "check"}, c.args...)...)

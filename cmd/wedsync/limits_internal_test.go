@@ -11,7 +11,7 @@ var internalLimits = strings.Fields(`
 	api.MaxDraftBytes api.maxHistoryBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
 	client.maxProblem client.maxWait clients.MaxBytes clients.MaxRows clients.MaxUnpacked cluster.maxKeys
 	contacts.maxReplaced contacts.maxTries convert.maxPeople convert.MaxWebhookText delivery.maxDrain
-	delivery.maxInterval delivery.maxParkPause delivery.maxPostponeDelay delivery.maxRefusalDelay
+	delivery.maxInterval delivery.maxPostponeDelay delivery.maxRefusalDelay
 	delivery.maxPoolAge delivery.maxTLSSessions oneoff.maxReplacements
 	delivery.maxResponseBytes delivery.maxReusedMap edge.Config.MaxConns email.maxSubject embedded.maxHelloText
 	embedded.maxLine embedded.maxPause embedded.maxRequestHead event.maxRefusals event.maxRefusalText

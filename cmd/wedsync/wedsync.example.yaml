@@ -252,8 +252,11 @@ clickhouse:
 
 # Calls to vendors.
 delivery:
-  # Maximum calls in flight, shared fairly among the integrations.
-  maxConcurrentWebhooks: 100
+  # Maximum calls in flight, shared fairly among the integrations. As many idle connections are kept. The node
+  # uses at most a quarter of its limit on open files. 0: automatic, which is up to 4,000.
+  maxConcurrentWebhooks: 0
+  # Maximum calls in flight to one host. An integration that has no call in flight does not wait for this limit.
+  callsPerHost: 100
   # Timeout of one attempt.
   timeout: 30s
   # Wait before each retry, with jitter, when one delivery fails while others succeed. A rate limit response

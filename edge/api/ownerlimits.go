@@ -6,6 +6,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -40,6 +41,7 @@ func (a *API) checkCeilings(c caller, in *event.Integration) error {
 		return nil
 	}
 	usual := vendors.Describe(in.Vendor).Limits.Or(a.cfg.Limits)
+	usual.MaxInFlight = cmp.Or(usual.MaxInFlight, delivery.OwnedCalls)
 	stored := usual
 	if e, ok := a.cfg.Integrations.Lookup(in.ID); ok {
 		stored = e.Integration.Limits.Or(usual)
@@ -48,6 +50,7 @@ func (a *API) checkCeilings(c caller, in *event.Integration) error {
 	errs := []error{
 		atMost("timeout", time.Duration(wanted.Timeout), time.Duration(max(usual.Timeout, stored.Timeout))),
 		atMost("parkLimit", time.Duration(wanted.ParkLimit), time.Duration(max(usual.ParkLimit, stored.ParkLimit))),
+		atMost("maxInFlight", wanted.MaxInFlight, max(usual.MaxInFlight, stored.MaxInFlight)),
 		atMost("webhooksPerHour", wanted.WebhooksPerHour, max(usual.WebhooksPerHour, stored.WebhooksPerHour)),
 	}
 	if wanted.PerDay != 0 && wanted.PerDay != stored.PerDay { // reaching it alerts the admins

@@ -87,10 +87,10 @@ func TestOwnerCannotRaiseLimits(t *testing.T) {
 	whatsapp := func(limits string) string {
 		return `{"vendor":"whatsapp","owner":{"supplierId":"dj"},"settings":{"phone_number_id":"1234567","to":"+15550103"},"limits":{` + limits + `}}`
 	}
-	id := into[created](t, n.do(t, "POST", "/api/integrations", whatsapp(`"timeout":"5s","parkLimit":"1h","perSecond":1,"perRecipient":"1h"`), owner...)).ID
+	id := into[created](t, n.do(t, "POST", "/api/integrations", whatsapp(`"maxInFlight":20,"timeout":"5s","parkLimit":"1h","perSecond":1,"perRecipient":"1h"`), owner...)).ID
 	for field, value := range map[string]string{
 		"timeout": `"31s"`, "parkLimit": `"9000h"`, "webhooksPerHour": "99000000", "perSecond": "5000", "burst": "5000",
-		"perRecipient": `"1ms"`, "recipientBurst": "5000", "perDay": "10", "unpaced": "true",
+		"perRecipient": `"1ms"`, "recipientBurst": "5000", "perDay": "10", "unpaced": "true", "maxInFlight": "21",
 	} {
 		body := whatsapp(fmt.Sprintf("%q:%s", field, value))
 		if a := n.do(t, "PUT", "/api/integrations/"+id, body, owner...); a.code(t) != problem.IntegrationInvalid || !strings.Contains(a.body, "limits."+field) {

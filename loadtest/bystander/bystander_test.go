@@ -69,11 +69,11 @@ func newBystander(s *stage) *bystander {
 }
 
 func (b *bystander) connectWebhook(owner map[string]string) {
-	vendor := b.newVendor(vendors.Config{Keep: 1, Notify: func(r vendors.Receipt) {
+	b.host = b.newVendor(vendors.Config{Keep: 1, Notify: func(r vendors.Receipt) {
 		b.notes.receive(r.Body)
 		b.edits.receive(r.Body)
 	}})
-	in, secrets := vendor.Integration(bystanderWebhook)
+	in, secrets := b.host.Integration(bystanderWebhook)
 	in.Owner = owner
 	b.must(b.admin.Connect(b.ctx, in, secrets))
 	for _, kind := range []string{"dashboard", "notes"} {

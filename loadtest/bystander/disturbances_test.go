@@ -2,6 +2,7 @@ package bystander_test
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -14,6 +15,7 @@ type disturbance struct {
 	cluster  bool     // it also runs on three nodes, because their behavior can differ
 	outbox   bool     // the product has an outbox, through which the planner's edits come
 	proxy    bool     // the nodes have a proxy that is down, which only the bystander's hosts bypass
+	files    int      // the nodes' limit on open files, if it is lowered
 	settings []string // as for --set
 	start    func(*stage) trouble
 }
@@ -32,6 +34,8 @@ type trouble struct {
 
 func disturbances() []disturbance {
 	slow := vendors.Fault{Latency: event.Duration(400 * time.Millisecond)}
+	fewSlots := []string{"delivery.maxConcurrentWebhooks=100"} // so that a small disturbance uses them up
+	noTimeout := []string{"delivery.timeout=10m"}
 	return []disturbance{
 		{name: "fast vendors", start: func(s *stage) trouble {
 			return s.burst(s.stranger, s.webhooks(vendors.Fault{}), notes{count: 500})
@@ -39,18 +43,36 @@ func disturbances() []disturbance {
 		{name: "fast vendors, her key", start: func(s *stage) trouble {
 			return s.burst(s.product, s.webhooks(vendors.Fault{}), notes{count: 500, channels: 10})
 		}},
-		{name: "slow vendors", cluster: true, start: func(s *stage) trouble {
+		{name: "slow vendors", cluster: true, settings: fewSlots, start: func(s *stage) trouble {
 			return s.burst(s.stranger, s.webhooks(slow), notes{count: size(200, 500)})
 		}},
-		{name: "slow vendors, her key", start: func(s *stage) trouble {
+		{name: "slow vendors, her key", settings: fewSlots, start: func(s *stage) trouble {
 			return s.burst(s.product, s.webhooks(slow), notes{count: size(200, 500)})
 		}},
-		{name: "many slower vendors", start: func(s *stage) trouble {
+		{name: "many slower vendors", settings: fewSlots, start: func(s *stage) trouble {
 			slower := vendors.Fault{Latency: event.Duration(1200 * time.Millisecond), Jitter: event.Duration(time.Second)}
 			return s.burst(s.stranger, s.webhooksAt(s.hosts(slower), 150), notes{count: 12}) // so few that they are light
 		}},
-		{name: "hanging vendors", cluster: true, settings: []string{"delivery.timeout=10m"}, start: func(s *stage) trouble {
+		{name: "hanging vendors", cluster: true, settings: noTimeout, start: func(s *stage) trouble {
 			return s.stuckBurst(s.webhooks(vendors.Fault{Hang: true}), func(h event.Health) bool { return h.InFlight > 0 })
+		}},
+		{name: "many hanging vendors", settings: noTimeout, start: func(s *stage) trouble {
+			return s.hangingCalls(s.webhooksAt(s.hosts(vendors.Fault{Hang: true}), size(120, 300)), 1)
+		}},
+		{name: "hanging vendors on her host", settings: noTimeout, start: func(s *stage) trouble {
+			s.host.Faults().Add(vendors.Fault{Hang: true, Contains: "Enquiry"})
+			return s.hangingCalls(s.webhooksAt([]*vendors.AnySystem{s.host}, size(120, 150)), 1)
+		}},
+		{name: "vendors that begin to hang", settings: slices.Concat(fewSlots, noTimeout), start: (*stage).beginToHang},
+		{name: "hanging vendors, few files", files: 512, settings: noTimeout, start: func(s *stage) trouble {
+			return s.hangingCalls(s.webhooksAt(s.hosts(vendors.Fault{Hang: true}), 16), 40)
+		}},
+		{name: "many hosts, few files", files: size(512, 1024), start: func(s *stage) trouble {
+			return s.healthyHosts(size(550, 1100))
+		}},
+		{name: "busy mail account", start: func(s *stage) trouble {
+			s.slowMail(50 * time.Millisecond)
+			return s.burst(s.stranger, s.addresses(20), notes{count: 30})
 		}},
 		{name: "failing vendors", start: func(s *stage) trouble {
 			return s.stuckBurst(s.webhooks(vendors.Fault{Status: http.StatusServiceUnavailable}), hasFailed)
@@ -61,13 +83,13 @@ func disturbances() []disturbance {
 		{name: "import", start: func(s *stage) trouble {
 			return s.importWeddings(size(200, 1000))
 		}},
-		{name: "bulk replay", start: func(s *stage) trouble {
+		{name: "bulk replay", settings: fewSlots, start: func(s *stage) trouble {
 			return s.replay(slow, notes{count: size(25, 125)})
 		}},
 		{name: "end of quiet hours", start: func(s *stage) trouble {
 			return s.endQuietHours(notes{count: size(25, 100)})
 		}},
-		{name: "dead hosts", cluster: true, start: func(s *stage) trouble {
+		{name: "dead hosts", cluster: true, settings: fewSlots, start: func(s *stage) trouble {
 			return s.deadHosts(800)
 		}},
 		{name: "flaky hosts", cluster: true, start: func(s *stage) trouble {
@@ -82,7 +104,7 @@ func disturbances() []disturbance {
 		}},
 		{name: "mass removal", outbox: true, start: (*stage).deleteWeddings},
 		{name: "expired token", start: (*stage).expireToken},
-		{name: "full share", settings: []string{"log.workBytes=16MiB", "delivery.timeout=10m"}, start: (*stage).fillShare},
+		{name: "full share", settings: slices.Concat(fewSlots, noTimeout, []string{"log.workBytes=16MiB"}), start: (*stage).fillShare},
 	}
 }
 

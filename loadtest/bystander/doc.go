@@ -11,7 +11,7 @@
 //   - three quarters of the strangers' backlog are sent while one of those requests waits (with stuck vendors, the request
 //     must also have waited for three quarters of the disturbance so far);
 //   - the bystander's integrations are paused, fail, or have a dead letter or an incident, or the mail account is paused;
-//   - a node steps aside; or
+//   - a node runs out of files, or steps aside; or
 //   - the disturbance did not happen, or was over before the bystander was served.
 //
 // None of these checks has a time limit. With the flag -full, the rows run at their full sizes, a wait of more than five seconds

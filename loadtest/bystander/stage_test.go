@@ -44,6 +44,7 @@ type stage struct {
 	product  *nodeproc.Client // publishes the bystander's events
 	stranger *nodeproc.Client // publishes with another key
 
+	host    *vendors.AnySystem // has the bystander's webhook
 	mail    *vendors.Email
 	mailbox *feed        // receives the bystander's mail
 	sent    atomic.Int64 // the strangers' deliveries that have arrived
@@ -65,7 +66,11 @@ func newStage(t *testing.T, nodes int, d disturbance) *stage {
 		testkit.Need(t, testkit.Linux)
 		settings = append(slices.Clip(settings), "delivery.proxy=http://"+refusingAddress(t), "delivery.proxyBypass=127.0.0.1")
 	}
-	s.startNodes(nodes, settings)
+	var prefix []string
+	if d.files > 0 {
+		prefix = []string{"sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$@"`, d.files), "sh"}
+	}
+	s.startNodes(nodes, prefix, settings)
 
 	var err error
 	s.admin, err = s.nodes[0].Client()
@@ -90,7 +95,7 @@ func (s *stage) program() string {
 	return binary
 }
 
-func (s *stage) startNodes(count int, settings []string) {
+func (s *stage) startNodes(count int, prefix, settings []string) {
 	flags := []string{"--insecure", "--clickhouse", "off", "--log-level", "warn"}
 	usual := []string{
 		"delivery.allowPrivate=127.0.0.0/8", "portal.url=https://sync.example.com", "portal.accounts=" + account,
@@ -104,7 +109,7 @@ func (s *stage) startNodes(count int, settings []string) {
 		log, err := os.Create(filepath.Join(s.dir, name+".log"))
 		s.must(err)
 		n, err := nodeproc.Start(nodeproc.Config{
-			Binary: s.program(), Dir: filepath.Join(s.dir, name), Stderr: log, Isolated: true,
+			Binary: s.program(), Prefix: prefix, Dir: filepath.Join(s.dir, name), Stderr: log, Isolated: true,
 			Flags: slices.Concat(flags, own, []string{"--name", name}),
 		})
 		log.Close() // the process has its own descriptor
@@ -210,12 +215,15 @@ func (s *stage) health(id string) event.Health {
 	return h
 }
 
-// checkLogs finds a node that has stepped aside, however briefly. Only the benchmark counts the reasons that a very busy
+// checkLogs finds a node that has run out of files, or has stepped aside, however briefly. Only the benchmark counts the reasons that a very busy
 // machine causes too.
 func (s *stage) checkLogs() {
 	starved := regexp.MustCompile(`cannot write to the log|cannot reach another node|its disk (has stalled|is slow)`)
 	for line := range strings.Lines(s.logs()) {
 		excused := !*full && starved.MatchString(line)
+		if strings.Contains(line, "too many open files") {
+			s.t.Errorf("a node ran out of files: %s", line)
+		}
 		if strings.Contains(line, "this node is unfit") && !excused {
 			s.t.Errorf("a node stepped aside: %s", line)
 		}

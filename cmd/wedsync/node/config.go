@@ -204,19 +204,20 @@ type ClickHouseConfig struct {
 
 // DeliveryConfig configures calls to vendors.
 type DeliveryConfig struct {
-	MaxConcurrentWebhooks int             `koanf:"maxConcurrentWebhooks" default:"100" range:"1..100000"` // maximum calls in flight
-	Timeout               time.Duration   `koanf:"timeout" default:"30s" range:"100ms..10m"`              // per attempt
-	RetryWaits            []time.Duration `koanf:"retryWaits"`                                            // wait before each retry
-	BreakerFailures       int             `koanf:"breakerFailures" default:"5" range:"1..1000"`           // consecutive failures that open the circuit breaker
-	BreakerWait           time.Duration   `koanf:"breakerWait" default:"5s" range:"10ms..1h"`             // wait before the first probe
-	BreakerMaxWait        time.Duration   `koanf:"breakerMaxWait" default:"1m"`                           // the wait doubles with each failed probe, up to this
-	ParkLimit             time.Duration   `koanf:"parkLimit" default:"48h" range:"1s..30d"`               // a delivery that is pending for longer is dead-lettered
-	Hostname              string          `koanf:"hostname"`                                              // host name sent to mail servers in EHLO
-	MailConnections       int             `koanf:"mailConnections" default:"3" range:"1..1000"`           // SMTP connections per mail account
-	WebhooksPerHour       int             `koanf:"webhooksPerHour" default:"1000" range:"1..10000000"`    // incoming webhooks accepted per integration
-	MaxHops               int             `koanf:"maxHops" default:"8" range:"1..100"`                    // times that an event may be forwarded between channels
-	RequireTLS            bool            `koanf:"requireTLS"`                                            // require TLS for all vendors except those on this machine
-	AllowPrivate          []string        `koanf:"allowPrivate"`                                          // private networks (CIDR) that vendor URLs may point to; for development
+	MaxConcurrentWebhooks int             `koanf:"maxConcurrentWebhooks" range:"0..100000"`            // maximum calls in flight; 0 is automatic
+	CallsPerHost          int             `koanf:"callsPerHost" default:"100" range:"1..100000"`       // maximum calls in flight to one host
+	Timeout               time.Duration   `koanf:"timeout" default:"30s" range:"100ms..10m"`           // per attempt
+	RetryWaits            []time.Duration `koanf:"retryWaits"`                                         // wait before each retry
+	BreakerFailures       int             `koanf:"breakerFailures" default:"5" range:"1..1000"`        // consecutive failures that open the circuit breaker
+	BreakerWait           time.Duration   `koanf:"breakerWait" default:"5s" range:"10ms..1h"`          // wait before the first probe
+	BreakerMaxWait        time.Duration   `koanf:"breakerMaxWait" default:"1m"`                        // the wait doubles with each failed probe, up to this
+	ParkLimit             time.Duration   `koanf:"parkLimit" default:"48h" range:"1s..30d"`            // a delivery that is pending for longer is dead-lettered
+	Hostname              string          `koanf:"hostname"`                                           // host name sent to mail servers in EHLO
+	MailConnections       int             `koanf:"mailConnections" default:"3" range:"1..1000"`        // SMTP connections per mail account
+	WebhooksPerHour       int             `koanf:"webhooksPerHour" default:"1000" range:"1..10000000"` // incoming webhooks accepted per integration
+	MaxHops               int             `koanf:"maxHops" default:"8" range:"1..100"`                 // times that an event may be forwarded between channels
+	RequireTLS            bool            `koanf:"requireTLS"`                                         // require TLS for all vendors except those on this machine
+	AllowPrivate          []string        `koanf:"allowPrivate"`                                       // private networks (CIDR) that vendor URLs may point to; for development
 
 	Proxy       Credential `koanf:"proxy"`       // URL of the HTTP proxy for all connections to vendors; it may contain a login
 	ProxyBypass []string   `koanf:"proxyBypass"` // hosts that are called directly, with their subdomains

@@ -229,9 +229,13 @@ func fullHostname() string {
 // openActors starts the actors, and waits for the index of weddings, which requests need even on a node without shards.
 func (n *Node) openActors(ctx context.Context) (err error) {
 	d := n.cfg.Delivery
+	slots, err := n.callSlots()
+	if err != nil {
+		return err
+	}
 	guard := delivery.NewGuard(networks(d.AllowPrivate))
 	sender := delivery.NewSender(delivery.SenderConfig{
-		Guard: guard, UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
+		Guard: guard, UserAgent: "wedsync/" + ReadVersion().Version, MaxIdle: slots, MaxIdlePerHost: d.CallsPerHost,
 		Hostname: cmp.Or(d.Hostname, fullHostname()), MailConnections: d.MailConnections, CallTimeout: d.Timeout, Now: n.cfg.Clock.Now,
 		Proxy: d.proxyURL(), ProxyBypass: d.ProxyBypass,
 	})
@@ -246,7 +250,8 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 		Direct: true,
 		Node:   n.cfg.Node.Name, Journal: n.Journal, Registry: n.Registry, Caller: n.sender, Dial: sender.Dial, Placement: n.members,
 		Logger: n.part("actors"), Jobs: n.jobs, Clock: n.cfg.Clock, Metrics: n.Metrics, Tracer: n.tracer,
-		MaxInFlight: d.MaxConcurrentWebhooks, MaxHops: d.MaxHops, Timeout: d.Timeout, ParkLimit: d.ParkLimit,
+		MaxInFlight: slots, CallsPerHost: d.CallsPerHost, MailConnections: d.MailConnections,
+		MaxHops: d.MaxHops, Timeout: d.Timeout, ParkLimit: d.ParkLimit,
 		Breaker: delivery.BreakerConfig{Threshold: d.BreakerFailures, OpenFor: d.BreakerWait, MaxOpenFor: d.BreakerMaxWait},
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},
 		Owners:  event.OwnerLimits(n.cfg.Owners),

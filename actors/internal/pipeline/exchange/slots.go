@@ -24,7 +24,7 @@ type Slots struct {
 // false if ctx is done first, together with an *event.OwnerLimitError if the owner's share was the cause.
 func (s *Slots) Await(ctx context.Context, tenant, id string) (bool, error) {
 	free := make(chan struct{}, 1)
-	for !s.Gate.TryAcquireAs(priority.FromContext(ctx), tenant, "", "", id, 1) {
+	for !s.Gate.TryAcquire(delivery.Call{ID: id, Owner: tenant, Class: priority.FromContext(ctx)}) {
 		s.Gate.Wait(id, func() { free <- struct{}{} })
 		if waits.Await(ctx, free) != nil {
 			limited := s.Gate.OwnerLimited(id)

@@ -169,6 +169,10 @@ func (s *State) queues(l *List) {
 		l.add("concurrency", ofIntegration, Limit|Queue, Hold{
 			Detail: "limited by its number of concurrent calls", Remedy: "raise its limits.maxInFlight if the vendor allows more",
 		})
+	} else if s.HostLimited {
+		l.add("concurrency", ofIntegration, Limit|Queue, Hold{
+			Detail: "limited by the number of concurrent calls to its host", Remedy: "raise delivery.callsPerHost if the host allows more",
+		})
 	}
 	if s.AwaitsSlot && s.OwnerLimited {
 		l.add(OwnerSlots, ofOwner, Limit|Queue, Hold{Detail: "limited by its share of the call slots", Remedy: moreSlots + " or owners.callPercent"})

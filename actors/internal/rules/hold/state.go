@@ -31,6 +31,7 @@ type State struct {
 	RateAt        time.Time // the integration's own rate limit allows no call before this time
 	Permit        Permit
 	AtMaxInFlight bool
+	HostLimited   bool // its host has as many calls as it may
 	AwaitsSlot    bool // the integration is in the queue for a call slot
 	OwnerLimited  bool // its owner has used up a share of the slots
 

@@ -57,9 +57,6 @@ func (in *integration) startAttempt(c call) {
 		} else {
 			watched, network := in.cfg.Egress.Begin(guarded, egress.Origin{Owner: owner, Shared: shared.HasAccount()})
 			in.cfg.Vendors.Deliver(watched, prepared, exchange.WithTraceParent(span, d), timeout, &a)
-			if !shared.Withheld {
-				in.cfg.Gate.Heard(in.id, a.Attempt.Status != 0)
-			}
 			in.cfg.Gate.Release(in.id) // the rest waits for the log or for other nodes
 			if shared.Withheld {
 				return func() { in.withhold(c, time.Time{}) }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
@@ -211,19 +212,20 @@ func (in *integration) skipAll(reason string) {
 
 // acquireSlot tries to take a call slot for the integration. If it fails, the integration is in the gate's queue.
 func (in *integration) acquireSlot(class priority.Class) bool {
-	limit := in.limits.MaxInFlight
-	if limit > 0 && len(in.cleared) == 0 { // the calls that are asking their weddings come first
-		limit -= in.askingWeddings
+	c := in.slotRequest(class)
+	c.Heavy = in.inbox.RankIn(class).Heavy() || in.bottleneck.hogsSlots
+	if len(in.cleared) == 0 { // the calls that are asking their weddings come first
+		c.Limit -= in.askingWeddings
 	}
-	acquire := in.cfg.Gate.TryAcquireAs
-	if in.inbox.RankIn(class).Heavy() || in.bottleneck.hogsSlots {
-		acquire = in.cfg.Gate.TryAcquireHeavy
-	}
-	if acquire(class, in.tenant, in.host, in.mailbox, in.id, limit) {
+	if in.cfg.Gate.TryAcquire(c) {
 		return true
 	}
 	if !in.queued && in.cfg.Gate.OwnerLimited(in.id) {
 		in.cfg.Metrics.Owners.WithLabelValues(exchange.CallSetting).Inc()
 	}
 	return false
+}
+
+func (in *integration) slotRequest(class priority.Class) delivery.Call {
+	return delivery.Call{ID: in.id, Owner: in.tenant, Host: in.host, Account: in.mailbox, Limit: in.limits.MaxInFlight, Class: class}
 }

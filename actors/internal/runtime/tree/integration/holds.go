@@ -19,8 +19,9 @@ func (in *integration) holdState(now time.Time) hold.State {
 		Pause: in.paused, Misconfigured: in.connErr, AccountPaused: quota.AccountStopped(in.account),
 		Breaker: in.breaker.State(), NextProbe: in.breaker.NextProbe(), Since: in.since, Throttled: in.inbox.Throttled(), LastError: in.lastError,
 		NoLease: !in.Own.MayCall(), Standby: in.inbox.OnStandby(), Blockage: in.blockage.Blockage, AwaitsTurn: len(in.tickets) > 0,
-		AwaitsSlot: in.queued, OwnerLimited: in.queued && in.cfg.Gate.OwnerLimited(in.id),
-		Asking: in.askingWeddings, AskingFull: in.askingWeddings >= mostAskingWeddings, InFlight: in.inFlight, Pending: in.inbox.Len() > 0,
+		AwaitsSlot: in.queued, OwnerLimited: in.queued && in.cfg.Gate.OwnerLimited(in.id), HostLimited: in.queued && in.cfg.Gate.HostLimited(in.id),
+		AtMaxInFlight: in.calling() >= in.limits.MaxInFlight,
+		Asking:        in.askingWeddings, AskingFull: in.askingWeddings >= min(mostAskingWeddings, in.limits.MaxInFlight), InFlight: in.inFlight, Pending: in.inbox.Len() > 0,
 	}
 	if reason := in.child.Suspended.Load(); reason != nil {
 		s.Suspended = *reason
@@ -37,9 +38,6 @@ func (in *integration) holdState(now time.Time) hold.State {
 		var h event.Health
 		in.shared.Describe(&h)
 		s.Account = hold.Outage{Due: due, Since: h.Since, State: h.State, Detail: h.Reason}
-	}
-	if most := in.limits.MaxInFlight; most > 0 {
-		s.AtMaxInFlight, s.AskingFull = in.calling() >= most, s.AskingFull || s.Asking >= most
 	}
 	p := &in.permit
 	s.Permit = hold.Permit{Account: cmp.Or(in.shared.ID, in.id), Asking: p.asking, Waits: p.task != nil, Slow: p.slow}

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/hold"
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 // slotPause is the delay before a probe tries again to get a call slot.
@@ -54,7 +55,7 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 	if in.queued { // deliveries have priority for the next slot
 		return false
 	}
-	if !in.cfg.Gate.TryAcquireThrough(in.tenant, in.host, in.mailbox, in.id, in.limits.MaxInFlight) {
+	if !in.cfg.Gate.TryAcquire(in.slotRequest(priority.Normal)) {
 		in.cfg.Gate.Leave(in.id)
 		return false
 	}

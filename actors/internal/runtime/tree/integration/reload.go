@@ -68,7 +68,11 @@ func (in *integration) setLimits(of *event.Integration) {
 	if vendor, err := adapter.Lookup(of.Vendor); err == nil {
 		limits = limits.Or(vendor.Describe().Limits)
 	}
-	limits = limits.Or(event.Limits{Timeout: event.Duration(in.cfg.Timeout), ParkLimit: event.Duration(in.cfg.ParkLimit)})
+	calls := delivery.UnownedCalls
+	if of.Tenant() != "" {
+		calls = delivery.OwnedCalls
+	}
+	limits = limits.Or(event.Limits{MaxInFlight: calls, Timeout: event.Duration(in.cfg.Timeout), ParkLimit: event.Duration(in.cfg.ParkLimit)})
 	if limits == in.limits {
 		return
 	}

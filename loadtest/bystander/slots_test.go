@@ -1,0 +1,53 @@
+package bystander_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// hangingCalls sends notes to webhooks whose hosts hang. It is in effect while each of them has a call in flight, and all notes are routed.
+func (s *stage) hangingCalls(ids []string, count int) trouble {
+	s.burst(s.stranger, ids, notes{count: count})
+	isIdle := func(id string) bool {
+		h := s.health(id)
+		return h.InFlight == 0 || h.InLine() < uint64(count)
+	}
+	return trouble{active: func() bool { return !slices.ContainsFunc(ids, isIdle) }}
+}
+
+// beginToHang gives backlogs to webhooks whose hosts respond at first, and then hang. Together they could take all slots.
+func (s *stage) beginToHang() trouble {
+	const webhooks, count = 12, 30
+	hosts := s.hosts(vendors.Fault{})
+	for _, host := range hosts {
+		host.Faults().Add(vendors.Fault{Hang: true, Match: func(*vendors.Receipt) bool { return s.sent.Load() >= webhooks*count/4 }})
+	}
+	ids := s.webhooksAt(hosts, webhooks)
+	s.burst(s.stranger, ids, notes{count: count})
+	return trouble{active: func() bool {
+		calls := 0
+		for _, id := range ids {
+			calls += s.health(id).InFlight
+		}
+		return s.sent.Load() >= webhooks*count/4 && calls >= 60
+	}}
+}
+
+// healthyHosts sends a note to each of many hosts, which all keep their connections open.
+func (s *stage) healthyHosts(count int) trouble {
+	ids := s.connect("healthy", count, func(id string, _ int) (event.Integration, event.Secrets) {
+		host := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodPost {
+				s.sent.Add(1)
+			}
+		}))
+		s.t.Cleanup(host.Close)
+		return webhookAt(id, host.Listener.Addr().String())
+	})
+	s.burst(s.stranger, ids, notes{count: 1})
+	return trouble{active: func() bool { return int(s.sent.Load()) >= count }}
+}
