@@ -24,7 +24,7 @@ func AgencyID(agency, id string) string {
 		return prefix + id
 	}
 	sum := sha256.Sum256([]byte(id))
-	return prefix + "0" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:])[:hashedIDChars]) // the digit marks it as an ID in a channel
+	return prefix + "0" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:])[:hashedIDChars])
 }
 
 // hashedIDChars fills a segment after the prefix of the longest agency ID. It holds 95 bits.

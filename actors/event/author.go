@@ -1,6 +1,9 @@
 package event
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // OwnedBy reports whether the pattern covers the own channel of the wedding or the couple with the given name. A wildcard
 // stands for the ID only in couple:updates:* and in patterns without any other word. An empty ID asks whether the pattern covers every couple.
@@ -12,7 +15,7 @@ func (p Pattern) OwnedBy(name WeddingName) bool {
 	if first.kind == literal && first.text != string(CoupleID) && first.text != string(WeddingID) {
 		return false
 	}
-	if slices.ContainsFunc(rest, func(s segment) bool { return s.kind == literal && s.text == name.ID }) {
+	if slices.Contains(OwnerSegments(strings.Split(p.text, ":")), name.ID) {
 		kindFits := first.kind != literal || name.Kind == BareID || first.text == string(name.Kind)
 		return kindFits || !name.IsNumber()
 	}

@@ -51,24 +51,6 @@ const (
 	blank       = ` ` // matches nothing, because IDs contain no spaces
 )
 
-// coupleField matches the names of fields that hold a couple's ID.
-var coupleField = regexp.MustCompile(`(?i)^(?:couple|wedding)s?[_-]?(?:ids?)?$`)
-
-// CoupleOf returns the couple's ID in a channel such as couple:updates:c9, which is the first segment that
-// contains a digit. It returns "" if the channel does not belong to a couple.
-func CoupleOf(channel string) string {
-	kind, rest, _ := strings.Cut(channel, ":")
-	if !coupleField.MatchString(kind) {
-		return ""
-	}
-	for segment := range strings.SplitSeq(rest, ":") {
-		if strings.ContainsAny(segment, "0123456789") {
-			return segment
-		}
-	}
-	return ""
-}
-
 // Couple returns the data subject for a wedding ID.
 func Couple(id string) (*DataSubject, error) { return NewDataSubject(id, BareID, "") }
 
@@ -190,7 +172,7 @@ func (s *DataSubject) isOwnID(field, value string) bool {
 	if s.IsAgency() {
 		return field == AgencyVar && value == s.Agency
 	}
-	return s.Wedding != "" && coupleField.MatchString(field) && s.Is(named(kindOfChannel(field), value))
+	return s.Wedding != "" && coupleField.MatchString(field) && s.Is(named(KindOfChannel(field), value))
 }
 
 // Answers identifies a person's questions and answers, each as a wedding's ID, a slash, and a Confirmation's

@@ -217,6 +217,8 @@ type Mapping struct {
 	// Fields maps payload field names to expressions. Each expression adds or replaces that field in the
 	// delivered payload. The stored event is not changed.
 	Fields map[string]string `json:"fields,omitempty"`
+	// Shared declares that the channels belong to no owner, although their names have a segment in the place of an ID.
+	Shared bool `json:"shared,omitempty"`
 	// ChargedTo is the tenant whose limits the mapping counts toward. It is empty if no owner has stored the mapping.
 	ChargedTo string `json:"chargedTo,omitempty"`
 
@@ -263,7 +265,21 @@ func (m *Mapping) Validate() error {
 			return fmt.Errorf("mapping %s: %w", m.ID, err.In(fmt.Sprintf("targets[%d]", i)))
 		}
 	}
-	return m.checkExpressions()
+	return cmp.Or(m.checkShared(), m.checkExpressions())
+}
+
+// checkShared checks that a shared mapping cannot open an owner's channel by accident, or by an owner's choice.
+func (m *Mapping) checkShared() error {
+	if !m.Shared {
+		return nil
+	}
+	if m.ChargedTo != "" {
+		return fmt.Errorf("mapping %s: shared: only a key without an owner can share a channel", m.ID)
+	}
+	if strings.ContainsAny(m.Pattern, "*{") {
+		return fmt.Errorf("mapping %s: shared: %s can match an owner's channel; name one channel, such as supplier:dashboard:all", m.ID, m.Pattern)
+	}
+	return nil
 }
 
 // checkExpressions checks the names and sizes of the expressions without compiling them.

@@ -38,7 +38,7 @@ func (ev *Event) Wedding(vars map[string]string) string {
 // the channel, and may be nil.
 func (ev *Event) WeddingIDs(vars map[string]string) []string {
 	wedding, couple := ev.statedIDs()
-	onChannel := cmp.Or(vars["coupleId"], CoupleOf(ev.Channel))
+	onChannel := cmp.Or(vars["coupleId"], coupleOn(ev.Channel, vars))
 	first := cmp.Or(ev.WeddingID, vars["weddingId"], vars["coupleId"], wedding, couple, onChannel)
 	second := cmp.Or(couple, onChannel) // an event may be about another couple than its channel
 	if second == first {

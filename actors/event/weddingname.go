@@ -54,7 +54,7 @@ func (ev *Event) WeddingNames(vars map[string]string) []WeddingName {
 	}
 	wedding, couple := ev.statedIDs()
 	channelWedding, channelCouple := vars["weddingId"], vars["coupleId"]
-	if id := CoupleOf(ev.Channel); kindOfChannel(ev.Channel) == WeddingID && id != channelCouple {
+	if id := coupleOn(ev.Channel, vars); KindOfChannel(ev.Channel) == WeddingID && id != channelCouple {
 		channelWedding = cmp.Or(channelWedding, id)
 	} else if id != channelWedding {
 		channelCouple = cmp.Or(channelCouple, id)
@@ -91,14 +91,6 @@ func (ev *Event) statedIDs() (wedding, couple string) {
 		_ = Decode(ev.Payload, &stated) // a payload that is not an object states nothing
 	}
 	return idOf(stated.Wedding), idOf(stated.Couple)
-}
-
-// kindOfChannel returns the kind of the ID in a channel for which [CoupleOf] returns one.
-func kindOfChannel(channel string) IDKind {
-	if len(channel) >= len(WeddingID) && strings.EqualFold(channel[:len(WeddingID)], string(WeddingID)) {
-		return WeddingID
-	}
-	return CoupleID
 }
 
 // Intent says how to read an event that wedsync has composed or amended, where its payload would mislead.

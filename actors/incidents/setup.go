@@ -16,13 +16,16 @@ type Setup interface {
 	Settings() *registry.Settings
 	ReachesPerson(owner map[string]string) bool
 	ReachesPlanner(agency string) bool
+	Unshared() (mappings []string)
 }
 
 // addMissingSettings adds the settings without which suppliers cannot answer their messages, or no planner gets the answers.
+// It also adds the mappings that lack shared.
 func (x *Finder) addMissingSettings(ctx context.Context, f *alerts.Facts) {
 	if x.cfg.Setup == nil {
 		return
 	}
+	f.Unshared = x.cfg.Setup.Unshared()
 	for _, agency := range x.messagingAgencies(ctx, f) {
 		f.Missing.URL = x.cfg.Setup.Settings().URL == ""
 		switch {

@@ -10,11 +10,16 @@ import (
 // An integration of an agency, or of one of its own contacts, receives no event about a wedding that is not the agency's.
 // Such an event does not even match, because the record of a skipped delivery would name the wedding.
 
-// UseWeddings sets the function that finds the agency of the wedding with the given [event.Event.WeddingNames]. Without one,
-// an agency has only the weddings whose IDs it has chosen. agencyOf must not block.
-func (r *Registry) UseWeddings(agencyOf func([]event.WeddingName) string) {
-	r.weddingAgency.Store(&agencyOf)
+// Weddings knows the stored weddings. Its methods must not block.
+type Weddings interface {
+	// AgencyOfNames returns the agency of the wedding with the given [event.Event.WeddingNames].
+	AgencyOfNames(names []event.WeddingName) string
+	// Has reports whether a stored wedding has the name.
+	Has(name event.WeddingName) bool
 }
+
+// UseWeddings sets the stored weddings. Without them, an agency has only the weddings whose IDs it has chosen.
+func (r *Registry) UseWeddings(w Weddings) { r.weddings.Store(&w) }
 
 // AgencyOf returns the existing agency to which an integration belongs, or "".
 func (r *Registry) AgencyOf(in *event.Integration) (agency string) {
@@ -51,8 +56,8 @@ func (r *Registry) subjectOf(ev *event.Event) subject {
 		return s
 	}
 	s.aboutWedding, s.weddingAgency = true, event.AgencyOfID(names[0].ID)
-	if agencyOf := r.weddingAgency.Load(); agencyOf != nil {
-		s.weddingAgency = (*agencyOf)(names)
+	if weddings := r.weddings.Load(); weddings != nil {
+		s.weddingAgency = (*weddings).AgencyOfNames(names)
 	}
 	return s
 }
@@ -66,20 +71,19 @@ func (r *Registry) WeddingAgencyOn(channel string) string {
 // weddingNames returns the names of an event's wedding, including those that only the mappings or the channel reveal.
 func (r *Registry) weddingNames(ev *event.Event) []event.WeddingName {
 	_, vars := r.OwnerOf(ev.Channel)
-	if names := ev.WeddingNames(vars); len(names) > 0 {
+	if names := ev.WeddingNames(vars); len(names) > 0 || vars != nil {
 		return names
 	}
-	if name, ok := updatedWedding(ev.Channel); ok { // an ID without a digit
-		return []event.WeddingName{name}
+	if ids := event.CoupleSegments(ev.Channel); len(ids) > 0 { // either may be the ID, but the channel is not everybody's
+		return []event.WeddingName{{Kind: event.KindOfChannel(ev.Channel), ID: ids[0]}}
 	}
 	return nil
 }
 
-// updatedWedding returns the name in a channel such as couple:updates:c1 or wedding:updates:7.
-func updatedWedding(channel string) (event.WeddingName, bool) {
+// updatesWedding reports whether a channel is like couple:updates:c1 or wedding:updates:7.
+func updatesWedding(channel string) bool {
 	kind, id, _ := strings.Cut(channel, ":updates:")
-	name := event.WeddingName{Kind: event.IDKind(kind), ID: id}
-	return name, (name.Kind == event.CoupleID || name.Kind == event.WeddingID) && event.ValidSegment(id)
+	return (kind == string(event.CoupleID) || kind == string(event.WeddingID)) && event.ValidSegment(id)
 }
 
 // OtherAgency reports whether an integration belongs to an agency that must not receive the event.
@@ -128,11 +132,7 @@ func (r *route) takes(channel string, s subject) bool {
 	if r.agency == "" {
 		return !event.Hides(r.mapping.Pattern, channel)
 	}
-	if r.agency != s.weddingAgency {
-		return false
-	}
-	_, own := updatedWedding(channel)
-	return own
+	return r.agency == s.weddingAgency && updatesWedding(channel)
 }
 
 // DependsOnAssignment reports whether the matches of an event may depend on which agency its wedding is assigned to.
@@ -148,12 +148,11 @@ func (r *Registry) DependsOnAssignment(ev *event.Event) bool {
 func (r *Registry) mapsToAgency(ev *event.Event) bool {
 	segments := strings.Split(ev.Channel, ":")
 	foreign := subject{channelAgency: event.AgencyOfChannel(ev.Channel), aboutWedding: true}
-	_, updatesWedding := updatedWedding(ev.Channel)
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return slices.ContainsFunc(r.index.match(segments, ev.Type, nil), func(route *route) bool {
 		if route.agency != "" {
-			return updatesWedding
+			return updatesWedding(ev.Channel)
 		}
 		all := r.index.appendMatches(route, segments, ev.Type, nil)
 		return len(r.withinAgencies(foreign, all)) < len(all)

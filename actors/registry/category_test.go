@@ -43,21 +43,21 @@ func TestCustomCategorySelectsTheOwnersIntegrations(t *testing.T) {
 	}
 }
 
-// An owner without digits in its ID is recognized in a channel's name only by its integrations.
+// If either of two segments may be the ID, an owner is recognized by its integrations.
 func TestOwnersInCustomCategoriesAreRecognized(t *testing.T) {
 	t.Parallel()
 	r, _, _ := inMemory(t)
 	put(t, r, inCategory("flowers", "oldbarn", "florist"))
 	put(t, r, inCategory("cakes", "oldbarn", "baker"))
 	for _, id := range []string{"flowers", "cakes"} {
-		if owner, _ := r.OwnerOf("supplier:dashboard:oldbarn"); owner["supplierId"] != "oldbarn" {
+		if owner, _ := r.OwnerOf("supplier:jobs:oldbarn"); owner["supplierId"] != "oldbarn" {
 			t.Errorf("before %s is deleted, the owner is %v", id, owner)
 		}
 		if err := r.Delete(t.Context(), id); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if owner, _ := r.OwnerOf("supplier:dashboard:oldbarn"); owner != nil {
+	if owner, _ := r.OwnerOf("supplier:jobs:oldbarn"); owner != nil {
 		t.Errorf("without integrations, the owner is %v", owner)
 	}
 }

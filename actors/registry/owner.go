@@ -16,9 +16,9 @@ import (
 // An event can name an owner, such as a supplierId, in two places:
 //
 //   - In its channel. The owner is the segment that a mapping for that channel captures as {supplierId}. If no
-//     mapping captures it and the channel starts with "supplier", the owners are the segments that look like IDs:
-//     those that contain a digit or that own an integration. Failing that, the owner is the segment at the position
-//     of {supplierId} in the integration's own channel template.
+//     mapping captures it and the channel starts with "supplier", the owner is one of its [event.OwnerSegments].
+//     Failing that, the owner is the segment at the position of {supplierId} in the integration's own channel
+//     template. A channel that a mapping declares as shared names no owner.
 //   - In its payload, in the field supplierId. A couple can also be named by the event's weddingId.
 //
 // An integration does not receive an event that names a different owner.
@@ -74,9 +74,12 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 		if len(named) == 0 || slices.Contains(named, own) {
 			continue
 		}
-		if other := name + " " + named[0]; of == "" || other < of {
+		if other := name + " " + strings.Join(named, " or "); of == "" || other < of {
 			of = other // pick the smallest, so that the result does not depend on map order
 		}
+	}
+	if of != "" && r.IsShared(channel) {
+		return ""
 	}
 	return of
 }
@@ -106,17 +109,30 @@ func isOtherKind(names []event.WeddingName, variable, id string) bool {
 }
 
 // OwnerOf returns the supplier whose channel this is, or nil. A supplier is a supplierId, or any other variable that
-// owns an integration and does not name a couple. vars holds the weddingId and the coupleId that the mappings capture.
+// owns an integration and does not name a couple. vars holds the weddingId and the coupleId that the channel has, if its
+// name alone does not show them, or else [event.SharedVar].
 func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 	var room [event.MaxChannelSegments]string
 	segments := split(channel, room[:0])
 	if len(segments) < 2 {
 		return nil, nil
 	}
+	supplier, vars = r.mappedOwnerOf(segments)
+	if vars == nil && len(event.OwnerSegments(segments)) > 1 {
+		vars = r.storedWeddingOn(channel)
+	}
+	return supplier, vars
+}
+
+// mappedOwnerOf is like OwnerOf, but knows no weddings.
+func (r *Registry) mappedOwnerOf(segments []string) (supplier, vars map[string]string) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	name, value := "", ""
 	for _, route := range r.index.match(segments, everyType, nil) {
+		if route.isShared() {
+			return nil, map[string]string{event.SharedVar: route.mapping.ID}
+		}
 		for _, c := range route.definitions() {
 			sortsFirst := name == "" || c.name < name
 			switch segment := segments[c.at]; {
@@ -128,37 +144,55 @@ func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 			}
 		}
 	}
-	if kind := strings.TrimSuffix(segments[0], "s") + "Id"; name == "" && !event.IsCoupleVar(kind) {
-		at := slices.IndexFunc(segments[1:], func(s string) bool {
-			return kind == supplierVar && strings.ContainsAny(s, "0123456789") || r.index.owns(kind, s)
-		})
-		if at >= 0 {
-			name, value = kind, segments[1+at]
-		}
-	}
 	if name == "" {
+		name = varOfChannel(segments)
+		value = r.index.supplierAmong(name, event.OwnerSegments(segments))
+	}
+	if value == "" {
 		return nil, vars
 	}
 	return map[string]string{name: value}, vars
 }
 
-// BookedOn returns the supplier whose dashboard has an event about a booking, for a channel to which [Registry.OwnerOf] gives no owner.
-// Such a channel may be shared, so it is a supplier's only if the payload names the supplier, the supplier has a contact, or works
-// reports that the supplier is a participant. The result is otherwise nil.
-func (r *Registry) BookedOn(ev *event.Event, works func(supplier map[string]string) bool) map[string]string {
-	id, ok := strings.CutPrefix(ev.Channel, "supplier:dashboard:")
-	if !ok || !event.ValidSegment(id) || !strings.HasPrefix(ev.Type, "booking.") {
+// varOfChannel returns the owner variable that a channel's first segment stands for, such as venueId.
+func varOfChannel(segments []string) string { return strings.TrimSuffix(segments[0], "s") + "Id" }
+
+// supplierAmong returns the one of a channel's [event.OwnerSegments] that is a supplier's ID, or "".
+func (x *index) supplierAmong(name string, ids []string) string {
+	if event.IsCoupleVar(name) {
+		return ""
+	}
+	if name == supplierVar && len(ids) == 1 {
+		return ids[0]
+	}
+	return only(ids, func(id string) bool { return x.owns(name, id) })
+}
+
+// storedWeddingOn returns the variable for the one of a channel's [event.CoupleSegments] that names a stored wedding, or nil.
+func (r *Registry) storedWeddingOn(channel string) map[string]string {
+	weddings, kind := r.weddings.Load(), event.KindOfChannel(channel)
+	if weddings == nil {
 		return nil
 	}
-	supplier := map[string]string{supplierVar: id}
-	named := payloadID(ev.Payload, supplierVar)
-	if named != "" && named != id {
+	id := only(event.CoupleSegments(channel), func(id string) bool { return (*weddings).Has(event.WeddingName{Kind: kind, ID: id}) })
+	if id == "" {
 		return nil
 	}
-	if named == id || r.Contact(ContactID(supplier)) != nil || works(supplier) {
-		return supplier
+	return map[string]string{string(kind) + "Id": id}
+}
+
+// only returns the ID for which fits is true, or "" if there is none or more than one.
+func only(ids []string, fits func(string) bool) (found string) {
+	for _, id := range ids {
+		if !fits(id) || id == found {
+			continue
+		}
+		if found != "" {
+			return ""
+		}
+		found = id
 	}
-	return nil
+	return found
 }
 
 // CapturedByOwner reports whether a mapping that an owner has stored contributes to the result of OwnerOf.
@@ -183,25 +217,33 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 			add(".category", "no integration has the category %s, so nothing is sent to this target; check the spelling, or give a webhook integration that category", t.Category)
 		}
 		e, ok := r.Lookup(t.Integration)
-		if !ok {
-			continue
-		}
-		if event.IsPlannerChannel(m.Pattern) && !event.MayPlan(e.Integration.Owner, m.Pattern) {
+		if ok && event.IsPlannerChannel(m.Pattern) && !event.MayPlan(e.Integration.Owner, m.Pattern) {
 			add("", "%s receives no events from these channels: they are for the planner only. Choose an integration without an owner", t.Integration)
-			continue
-		}
-		for _, name := range slices.Sorted(maps.Keys(e.Integration.Owner)) {
-			own, segments := e.Integration.Owner[name], strings.Split(m.Pattern, ":")
-			if slices.Contains(segments, "{"+name+"}") {
-				continue
-			}
-			if named := r.namedOwners(name, segments); len(named) > 0 && !slices.Contains(named, own) {
-				add("", "%s receives no events from these channels: it belongs to %s %s, but the channels belong to %s. Choose an integration of that owner, or one for everybody",
-					t.Integration, name, own, named[0])
-			}
+		} else if reason := r.foreignTarget(m.Pattern, t); reason != "" && !m.Shared {
+			add("", "%s receives no events from these channels: %s. Choose an integration of that owner, or set shared if several owners share the channel",
+				t.Integration, reason)
 		}
 	}
 	return all
+}
+
+// foreignTarget says why a pattern's channels are not those of the owner of a target's integration, or returns "".
+func (r *Registry) foreignTarget(pattern string, t event.Target) string {
+	e, ok := r.Lookup(t.Integration)
+	if !ok {
+		return ""
+	}
+	segments := strings.Split(pattern, ":")
+	for _, name := range slices.Sorted(maps.Keys(e.Integration.Owner)) {
+		own, named := e.Integration.Owner[name], r.namedOwners(name, segments)
+		if slices.Contains(segments, "{"+name+"}") || slices.Contains(named, own) {
+			continue
+		}
+		if len(named) > 0 {
+			return fmt.Sprintf("it belongs to %s %s, but the channels belong to %s", name, own, strings.Join(named, " or "))
+		}
+	}
+	return ""
 }
 
 // namedOwners returns the values of an owner variable that appear in the segments of a channel or a pattern.
@@ -209,6 +251,9 @@ func (r *Registry) namedOwners(name string, segments []string) (values []string)
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for _, route := range r.index.match(segments, everyType, nil) {
+		if route.isShared() {
+			return nil
+		}
 		for _, c := range route.definitions() {
 			if c.name == name && event.ValidSegment(segments[c.at]) {
 				values = collect.AppendNew(values, segments[c.at])
@@ -219,9 +264,16 @@ func (r *Registry) namedOwners(name string, segments []string) (values []string)
 	if len(values) > 0 || !strings.EqualFold(strings.TrimSuffix(segments[0], "s"), kind) {
 		return values
 	}
-	return collect.AppendNew(nil, collect.Filter(segments[1:], func(s string) bool {
-		return event.ValidSegment(s) && (strings.ContainsAny(s, "0123456789") || r.index.owns(name, s))
-	})...)
+	return literalOwnerSegments(segments)
+}
+
+// literalOwnerSegments returns the [event.OwnerSegments] of a pattern, or nil if one of them matches any ID.
+func literalOwnerSegments(segments []string) []string {
+	ids := event.OwnerSegments(segments)
+	if slices.ContainsFunc(ids, func(id string) bool { return !event.ValidSegment(id) }) {
+		return nil
+	}
+	return ids
 }
 
 // owns reports whether any integration belongs to the given owner.

@@ -19,6 +19,10 @@ func TestEventOwnership(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+	everybody := event.Mapping{ID: "news", Pattern: "supplier:news:everybody", Shared: true, Targets: []event.Target{{Integration: "band"}}}
+	if _, err := n.PutMapping(t.Context(), everybody); err != nil {
+		t.Fatal(err)
+	}
 	supplier, couple := map[string]string{"supplierId": "rosa"}, map[string]string{"coupleId": "c9"}
 	for _, c := range []struct {
 		channel, payload string
@@ -27,14 +31,19 @@ func TestEventOwnership(t *testing.T) {
 		of               string // the other owner; empty if the event belongs to the integration's owner or to no owner
 	}{
 		{"supplier:news:rosa", `{}`, supplier, "", ""},
-		{"supplier:news:31", `{}`, supplier, "", "supplierId 31"},
-		{"suppliers:31:news", `{}`, supplier, "", "supplierId 31"},
-		{"supplier:news:swing", `{}`, supplier, "", "supplierId swing"}, // known as the owner of an integration
-		{"supplier:news:everybody", `{}`, supplier, "", ""},
+		{"supplier:dashboard:31", `{}`, supplier, "", "supplierId 31"},
+		{"supplier:dashboard:tom", `{}`, supplier, "", "supplierId tom"},
+		{"supplier:dashboard:tom:rosa", `{}`, supplier, "", "supplierId tom"},
+		{"supplier:v2:dashboard:rosa", `{}`, supplier, "", ""},
+		{"suppliers:tom:news", `{}`, supplier, "", "supplierId tom or news"},
+		{"supplier:news:everybody", `{}`, supplier, "", ""}, // it is shared
+		{"supplier:news:everybody", `{"supplierId":"tom"}`, supplier, "", "supplierId tom"},
+		{"venue:dashboard:mill", `{}`, map[string]string{"venueId": "oak"}, "", "venueId mill"},
+		{"couple:updates:miller", `{}`, couple, "", "coupleId miller"},
 		{"boards:tom:2", `{}`, supplier, "", "supplierId tom"}, // as a mapping captures it, for whatever types
 		{"boards:rosa:2", `{}`, supplier, "", ""},
 		{"venue:news:31", `{}`, supplier, "", ""},
-		{"couple:c8:news", `{}`, couple, "", "coupleId c8"},
+		{"couple:c8:news", `{}`, couple, "", "coupleId c8 or news"},
 		{"couple:c9:news", `{"coupleId":"c9"}`, couple, "w9", ""},
 		{"venue:news:31", `{"supplierId":"tom"}`, supplier, "", "supplierId tom"},
 		{"venue:news:31", `{"supplierId":31}`, supplier, "", "supplierId 31"},
@@ -51,20 +60,36 @@ func TestEventOwnership(t *testing.T) {
 		}
 	}
 	// If nothing else identifies the owner, the integration's channel template does.
-	own := event.Integration{Owner: supplier, Channel: "supplier:wall:{supplierId}"}
-	for channel, of := range map[string]string{"supplier:wall:meadow": "supplierId meadow", "supplier:wall:rosa": "", "supplier:hall:meadow": ""} {
+	own := event.Integration{Owner: supplier, Channel: "wall:{supplierId}"}
+	for channel, of := range map[string]string{"wall:meadow": "supplierId meadow", "wall:rosa": "", "hall:meadow": ""} {
 		if got := n.NotFor(&event.Event{Channel: channel, Type: "a.b", Payload: json.RawMessage(`{}`)}, &own, nil); got != of {
 			t.Errorf("%s: of %q, want %q", channel, got, of)
 		}
 	}
 	for pattern, of := range map[string]string{
-		"supplier:news:31": "31", "supplier:31:*": "31", "boards:tom:2": "tom", "supplier:news:rosa": "", "supplier:news:*": "", "supplier:{supplierId}:31": "", "**": "",
+		"supplier:dashboard:tom:*": "tom", "supplier:31:news": "31", "supplier:news:everybody": "",
+		 "boards:tom:2": "tom", "supplier:news:rosa": "", "supplier:news:*": "", "supplier:{supplierId}:31": "", "**": "",
 	} {
 		wrong := n.Unreachable(&event.Mapping{Pattern: pattern, Targets: []event.Target{{Category: event.VenueManagement}, {Integration: "florist"}, {Integration: "nobody"}}})
 		switch {
 		case of == "" && len(wrong) == 0:
 		case len(wrong) != 1 || of == "" || wrong[0].Field != "targets[1]" || !strings.Contains(wrong[0].Reason, "to "+of):
 			t.Errorf("%s to rosa's: %v, want %q", pattern, wrong, of)
+		}
+	}
+}
+
+func TestOnlyAnAdminSharesOneChannel(t *testing.T) {
+	t.Parallel()
+	targets := []event.Target{{Integration: "florist"}}
+	for want, m := range map[string]event.Mapping{
+		"supplier:dashboard:* can match":            {Pattern: "supplier:dashboard:*"},
+		"supplier:dashboard:{supplierId} can match": {Pattern: "supplier:dashboard:{supplierId}"},
+		"only a key without an owner":               {Pattern: "supplier:dashboard:rosa", ChargedTo: "supplierId=rosa"},
+	} {
+		m.ID, m.Shared, m.Targets = "news", true, targets
+		if err := m.Validate(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error is %v, want %q", err, want)
 		}
 	}
 }

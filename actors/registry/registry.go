@@ -113,8 +113,8 @@ type Registry struct {
 
 	settings sync.Map // a *Stored for each agency, and for the installation under ""
 
-	hasAgencies   atomic.Bool // set once there has been one
-	weddingAgency atomic.Pointer[func([]event.WeddingName) string]
+	hasAgencies atomic.Bool // set once there has been one
+	weddings    atomic.Pointer[Weddings]
 
 	mu          sync.RWMutex // guards the seven fields below
 	index       *index

@@ -307,8 +307,7 @@ func (w *Wedding) CoupleChannels(preferred string) (coupleID string, channels []
 	names := w.identity().names()
 	for _, channel := range w.Channels {
 		pattern, _ := event.ParsePattern(channel) // a channel is a valid pattern
-		onChannel := (&event.Event{Channel: channel}).WeddingNames(nil)
-		at := slices.IndexFunc(names, func(n event.WeddingName) bool { return pattern.OwnedBy(n) || slices.Contains(onChannel, n) })
+		at := slices.IndexFunc(names, func(n event.WeddingName) bool { return pattern.OwnedBy(n) || event.MayName(channel, n) })
 		if at < 0 {
 			continue
 		}

@@ -38,7 +38,7 @@ func (w *Wedding) Import(now time.Time, e *CalendarEntry) {
 	}
 	if couple := e.Owner.Couple(); w.identity().belongsTo(e.Owner) {
 		s.Stamp.At = importedFromCouple
-		own := slices.DeleteFunc(slices.Clone(e.Channels), func(channel string) bool { return event.CoupleOf(channel) != couple })
+		own := slices.DeleteFunc(slices.Clone(e.Channels), func(channel string) bool { return !slices.Contains(event.CoupleSegments(channel), couple) })
 		w.Channels = team.AddChannels(w.Channels, own...)
 	}
 	state := func(fact, value string, known bool) {

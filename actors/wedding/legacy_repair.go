@@ -134,7 +134,7 @@ func (w *Wedding) isMisnamed(s facts.Sighting, own []event.WeddingName, pairs Pa
 // hasChannelOf reports whether the wedding's facts have been published on the channel of the couple with an ID.
 func (w *Wedding) hasChannelOf(couple string) bool {
 	return slices.ContainsFunc(w.Channels, func(channel string) bool {
-		return slices.Contains((&event.Event{Channel: channel}).WeddingNames(nil), facts.CoupleName(couple))
+		return event.MayName(channel, facts.CoupleName(couple))
 	})
 }
 

@@ -75,6 +75,7 @@ type Facts struct {
 	Unreviewed     Unreviewed
 	Missing        MissingSettings
 	Ignored        IgnoredEvents
+	Unshared       UnsharedMappings
 	Looping        []string             // the IDs of the weddings that change in a loop
 	Stuck, Dropped Events               // the events that their weddings cannot take, and those that have left the log before they were applied
 	Began          map[string]time.Time // incident start times recorded by a Watch, by id
@@ -174,6 +175,7 @@ func (f *Facts) system() (all []Incident) {
 		all = append(all, loopIncident(f.Looping))
 	}
 	all = append(all, f.Missing.incidents()...)
+	all = append(all, f.Unshared.incidents()...)
 	all = append(all, f.Ignored.incidents()...)
 	for _, j := range f.Jobs {
 		all = append(all, j.incident())

@@ -32,6 +32,19 @@ func (m MissingSettings) incidents() (all []Incident) {
 	return all
 }
 
+// UnsharedMappings has the IDs of the mappings that lead to owners' integrations from a channel that is not declared as shared.
+type UnsharedMappings []string
+
+func (ids UnsharedMappings) incidents() []Incident {
+	if len(ids) == 0 {
+		return nil
+	}
+	return []Incident{{
+		ID: "setup:shared", Kind: Setup, What: "Some mappings have not reached their targets", was: "some mappings did not reach their targets",
+		Effect: "their channels name another owner; if several owners share them, set shared in " + firstNames(ids),
+	}}
+}
+
 // IgnoredEventsID is the ID of the incident about [IgnoredEvents].
 const IgnoredEventsID = "setup:events"
 

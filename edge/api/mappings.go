@@ -26,13 +26,14 @@ type mapping struct {
 	Targets  []event.Target    `json:"targets" nullable:"false" doc:"Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md."`
 	When     string            `json:"when,omitempty" doc:"A filter expression. The mapping skips events for which it is false. See docs/integrate/mappings.md."`
 	Fields   map[string]string `json:"fields,omitempty" doc:"Expressions that add or replace fields in the delivered payload, by field name."`
+	Shared   bool              `json:"shared,omitempty" doc:"Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel."`
 	Revision uint64            `json:"revision,omitempty" doc:"If set in a request, the request fails unless this is still the stored revision."`
 	Contact  string            `json:"contact,omitempty" doc:"The id of the contact that the mapping belongs to; change it there. Ignored in requests."`
 	Problems []problem.Field   `json:"problems,omitempty" doc:"Parts of the mapping that have no effect: custom categories that no integration has, targets that do not exist or belong to a different owner than the channels, and event types that no target supports. Ignored in requests."`
 }
 
 func (a *API) viewMapping(m event.Mapping) mapping {
-	out := mapping{V: m.V, ID: m.ID, Name: m.Name, Title: a.mappingTitle(&m), Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Revision: m.Revision}
+	out := mapping{V: m.V, ID: m.ID, Name: m.Name, Title: a.mappingTitle(&m), Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Shared: m.Shared, Revision: m.Revision}
 	out.Problems = append(a.mappingWarnings(&m), lists.Map(a.cfg.Mappings.Unreachable(&m), fieldOf)...)
 	out.Contact = a.cfg.Contacts.OfMapping(&m)
 	return out
@@ -40,7 +41,7 @@ func (a *API) viewMapping(m event.Mapping) mapping {
 
 // event converts the request body to a mapping with the given id.
 func (m *mapping) event(id string) event.Mapping {
-	return event.Mapping{ID: id, Name: m.Name, Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Revision: m.Revision}
+	return event.Mapping{ID: id, Name: m.Name, Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Shared: m.Shared, Revision: m.Revision}
 }
 
 type mappingInput struct {

@@ -54,7 +54,7 @@ func viewerOf(c *access.Caller, e *wedding.Entry) (viewer wedding.Owner, ok bool
 // reachesCouple reports whether a caller can access a channel that has one of a wedding's names.
 func reachesCouple(c *access.Caller, e *wedding.Entry, n event.WeddingName) bool {
 	return c.CoversName(n) || slices.ContainsFunc(e.Channels, func(channel string) bool {
-		return c.Reaches(channel) && slices.Contains((&event.Event{Channel: channel}).WeddingNames(nil), n)
+		return c.Reaches(channel) && event.MayName(channel, n)
 	})
 }
 

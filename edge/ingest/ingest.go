@@ -160,8 +160,9 @@ type accepted struct {
 func (a *accepted) on(channel string) *event.Event {
 	ev := a.event
 	ev.Channel = channel
+	ofCouple := len(event.CoupleSegments(channel)) > 0
 	if ev.Source == "api" {
-		if a.statesWedding || ev.WeddingID != "" || event.CoupleOf(channel) != "" {
+		if a.statesWedding || ev.WeddingID != "" || ofCouple {
 			ev.Author = map[string]string{} // the product itself, unless the sender speaks for an owner
 		}
 	}
@@ -173,7 +174,7 @@ func (a *accepted) on(channel string) *event.Event {
 		named.Payload = nil // saves decoding it
 	}
 	switch ids := named.WeddingIDs(nil); {
-	case len(ids) > 0:
+	case len(ids) > 0, ofCouple:
 		if author := a.author.Author(channel, ids); author != nil {
 			ev.Author = author
 		}

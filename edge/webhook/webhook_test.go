@@ -362,7 +362,7 @@ func TestMessagesCarryTheirWedding(t *testing.T) {
 		owner                  map[string]string
 	}{
 		{"supplier:messages:42", `{"text":"hello"}`, "c7", map[string]string{"coupleId": "c7"}},
-		{"couple:messages:c8", `{"text":"hello"}`, "c8", nil},
+		{"couple:updates:miller", `{"text":"hello"}`, "miller", nil},
 		{"couple:{weddingId}", `{"weddingId":"anna-jonas"}`, "anna-jonas", nil},
 		{"supplier:messages:42", `{"text":"hello","coupleId":"c9"}`, "c9", nil},
 		{"supplier:messages:42", `{"text":"hello"}`, "", nil},

@@ -186,13 +186,14 @@ func TestUndoingAConfirmationCancelsOnlyThatBooking(t *testing.T) {
 	a.wantRowTexts("w1", "flowers", `"state":"confirmed"`)
 }
 
-func TestABookingNamesASupplierWhoseIDHasNoDigit(t *testing.T) {
+func TestABookingOnASharedChannelNamesItsSupplier(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	hasWedding := func(supplier string) bool { return len(a.get("weddings?owner=supplierId="+supplier).Items) > 0 }
 	wantRefusal := func() {
 		a.wantError("add the supplierId", "POST /api/channels/supplier:dashboard:all/publish", `{"type":"booking.confirmed","payload":{"coupleId":"w1"}}`)
 	}
+	a.call("PUT /api/mappings/all", `{"pattern":"supplier:dashboard:all","shared":true,"targets":[{"integration":"archive"}]}`)
 	wantRefusal()
 	a.wantTexts("the response", a.stateBooking("all", "confirmed", `,"supplierId":"7"`), "!warnings")
 	a.wantTexts("the response", a.stateBooking("rosa", "confirmed", `,"supplierId":"rosa"`), "!warnings")
@@ -201,7 +202,6 @@ func TestABookingNamesASupplierWhoseIDHasNoDigit(t *testing.T) {
 
 	a.wantStatus(http.StatusNoContent, "", "DELETE /api/mappings/archive", "")
 	wantRefusal()
-	a.call("POST /api/contacts", `{"owner":{"supplierId":"bloom"},"name":"Bloom"}`)
 	a.wantTexts("the response", a.stateBooking("bloom", "confirmed", ""), "!warnings")
 	if got := fmt.Sprint(hasWedding("all"), hasWedding("rosa"), hasWedding("bloom")); got != "false true true" {
 		t.Errorf("all, rosa and bloom have the wedding: %s", got)

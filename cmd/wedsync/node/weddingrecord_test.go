@@ -34,7 +34,7 @@ func TestNumberedWeddingsNeverMix(t *testing.T) {
 			events = append(events,
 				[2]string{"desk:n" + w, fmt.Sprintf(`"weddingId":%s,"venue":"Hall %d"`, w, i)},
 				[2]string{"couple:updates:" + c, fmt.Sprintf(`"guestCount":%d`, 10+i)},
-				[2]string{"wedding:plans:" + w, fmt.Sprintf(`"capacity":%d`, 50+i)},
+				[2]string{"wedding:updates:" + w, fmt.Sprintf(`"capacity":%d`, 50+i)},
 				[2]string{"supplier:dashboard:s" + w, fmt.Sprintf(`"coupleId":%q,"ceremonyTime":%q`, c, a.day(10+seed))},
 				[2]string{[]string{"couple:updates:" + c, "desk:n" + w}[r.IntN(2)], fmt.Sprintf(`"weddingId":%q,"coupleId":%s,"coupleName":"Pair%d"`, w, c, i)})
 		}

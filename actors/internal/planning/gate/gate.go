@@ -65,7 +65,23 @@ func (g *Gate) Check(ctx context.Context, copies, batch []*event.Event, refusabl
 		}
 		warning = last.warning
 	}
+	if last == nil && refusable {
+		return "", g.checkChannels(copies)
+	}
 	return warning, nil
+}
+
+// checkChannels refuses an update that names no wedding, if it is on a couple's channel in which either of two segments may be the ID.
+func (g *Gate) checkChannels(copies []*event.Event) error {
+	for _, ev := range copies {
+		ids := event.CoupleSegments(ev.Channel)
+		if len(ids) > 1 && !g.Weddings.Registry.IsShared(ev.Channel) {
+			return &event.RefusalError{Reason: fmt.Sprintf(
+				"the ID in %s may be %s or %s; add the %[4]sId to the payload, or capture it as {%[4]sId} in a mapping",
+				ev.Channel, ids[0], ids[1], event.KindOfChannel(ev.Channel))}
+		}
+	}
+	return nil
 }
 
 // meantUpdate returns the built-in update of which an undeclared type is a near miss, or "".

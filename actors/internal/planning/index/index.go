@@ -229,6 +229,9 @@ func (x *Index) Lookup(id string) *wedding.Entry {
 	return x.lookup(id)
 }
 
+// Has reports whether a stored wedding has the name.
+func (x *Index) Has(name event.WeddingName) bool { return x.Lookup(name.String()) != nil }
+
 func (x *Index) lookup(id string) *wedding.Entry {
 	n := event.ParseWeddingName(id)
 	for _, other := range []string{id, n.ID} {

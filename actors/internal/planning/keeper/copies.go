@@ -62,7 +62,7 @@ func areCopies(a, b *event.Event) bool {
 
 // namesOf returns the IDs and the names of a copy's wedding. p may be nil.
 func (p *parsedEvent) namesOf(ev *event.Event, vars map[string]string) ([]string, []event.WeddingName) {
-	if p == nil || vars["weddingId"]+vars["coupleId"]+event.CoupleOf(ev.Channel) != "" {
+	if p == nil || vars != nil || event.CoupleOf(ev.Channel) != "" {
 		return ev.WeddingIDs(vars), ev.WeddingNames(vars)
 	}
 	if p.ids == nil {

@@ -14,13 +14,6 @@ func (s *Service) Statement(ev *event.Event) *facts.Statement {
 		return nil
 	}
 	owner, vars := s.Registry.OwnerOf(ev.Channel)
-	id, ofCouple := strings.CutPrefix(ev.Channel, "couple:updates:")
-	unknownCouple := ofCouple && vars == nil && event.CoupleOf(ev.Channel) == ""
-	if unknownCouple && ev.Wedding(nil) == "" {
-		if e := s.Index.Lookup(id); e != nil && slices.Contains(e.Channels, ev.Channel) { // an ID without a digit
-			vars = map[string]string{"coupleId": id}
-		}
-	}
 	var parsed *parsedEvent
 	if hasCopies(ev) {
 		parsed = s.parsed.lock(ev)
@@ -31,12 +24,6 @@ func (s *Service) Statement(ev *event.Event) *facts.Statement {
 	names = slices.DeleteFunc(names, func(n event.WeddingName) bool { return n.ID != facts.PublicID(n.ID) })
 	if len(ids) == 0 || len(names) == 0 {
 		return nil
-	}
-	if owner == nil {
-		owner = s.Registry.BookedOn(ev, func(supplier map[string]string) bool {
-			e := s.Index.Lookup(names[0].String())
-			return e != nil && e.HasHad(supplier)
-		})
 	}
 	st := &facts.Statement{IDs: ids, Names: names, Source: ev.Source, Author: ev.Author, ChannelOwner: owner}
 	if !s.attribute(st, ev, vars) {

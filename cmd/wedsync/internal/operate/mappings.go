@@ -112,6 +112,7 @@ type mappingFlags struct {
 	Category    []string          `help:"Target category; repeatable. Together with --integration, replaces the existing targets." placeholder:"CATEGORY"`
 	Integration []string          `help:"Target integration; repeatable." placeholder:"ID"`
 	When        *string           `help:"Condition that an event must meet. An empty value removes the condition." placeholder:"EXPRESSION"`
+	Shared      *bool             `help:"Declare that several owners share the channel." negatable:""`
 	Field       map[string]string `help:"Set a payload field from an expression; repeatable. An empty expression removes the rule." placeholder:"NAME=EXPRESSION" mapsep:"none"`
 }
 
@@ -134,6 +135,9 @@ func (f mappingFlags) change(m *event.Mapping) {
 	}
 	if f.When != nil {
 		m.When = *f.When
+	}
+	if f.Shared != nil {
+		m.Shared = *f.Shared
 	}
 	for name, expression := range f.Field {
 		if m.Fields == nil {

@@ -146,9 +146,6 @@ func (h *Handler) sendToken(w http.ResponseWriter, v *site.Visit) {
 
 // weddingOfChannel returns the ID in a couple's channel, or "".
 func weddingOfChannel(channel string) string {
-	if id, ok := strings.CutPrefix(channel, "couple:updates:"); ok {
-		return site.UnambiguousID(event.WeddingName{Kind: event.CoupleID, ID: id})
-	}
 	if names := (&event.Event{Channel: channel}).WeddingNames(nil); len(names) > 0 {
 		return site.UnambiguousID(names[0])
 	}

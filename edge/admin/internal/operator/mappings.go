@@ -127,6 +127,7 @@ func editedMapping(v *site.Visit) (m api.Mapping, err error) {
 	form := v.PostForm
 	get := func(name string) string { return strings.TrimSpace(form.Get(name)) }
 	m = api.Mapping{ID: get("id"), Name: get("name"), Pattern: get("pattern"), Types: listOf(get("types")), When: get("when"), Targets: []event.Target{}}
+	m.Shared = get("shared") != ""
 	if text := get("revision"); text != "" {
 		if m.Revision, err = strconv.ParseUint(text, 10, 64); err != nil {
 			return m, problem.New(problem.FieldInvalid, "the form has no valid revision; reload the page")
@@ -254,6 +255,7 @@ func changesOf(was, is *api.Mapping, names map[string]string) []string {
 	}
 	compare("Name", was.Name, is.Name)
 	compare("Channels", was.Pattern, is.Pattern)
+	compare("Shared", strconv.FormatBool(was.Shared), strconv.FormatBool(is.Shared))
 	compare("Event types", strings.Join(was.Types, ", "), strings.Join(is.Types, ", "))
 	compare("Targets", targetsText(was.Targets, names), targetsText(is.Targets, names))
 	for i := range is.Targets {

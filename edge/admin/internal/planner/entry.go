@@ -19,7 +19,7 @@ const duplicatesShown = 3
 func (h *Handler) routeEntries(s *site.Router) {
 	s.Part(site.WeddingsPath+"/new", func(v *site.Visit) (templ.Component, error) {
 		setup, err := v.Setup(v.Context())
-		return newWeddingDialog("w1"+strings.ToLower(site.NewForm()[:10]), setup.TimeZone), err // the ID in a channel's name needs a digit
+		return newWeddingDialog("w1"+strings.ToLower(site.NewForm()[:10]), setup.TimeZone), err
 	})
 	s.Act(site.WeddingsPath+"/new/{id}", site.ForPlanners(h.addWedding))
 	s.Part(site.WeddingPath+"{id}/choose/{purpose}", site.About(pathWedding, h.chooseWedding))

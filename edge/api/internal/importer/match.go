@@ -156,7 +156,7 @@ func (im *importer) kindOf(id string) event.IDKind {
 	return event.BareID
 }
 
-// derivedID returns the ID under which a row without one creates its wedding. The ID in a channel's name needs a digit.
+// derivedID returns the ID under which a row without one creates its wedding.
 func (im *importer) derivedID(couple, day string) string {
 	return event.AgencyID(im.Caller.Agency(), "id-1"+checksum(strings.Join(weddingid.NamesIn(couple), " ")+"\n"+day))
 }

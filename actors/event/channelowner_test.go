@@ -1,0 +1,32 @@
+package event_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+func TestPositionDecidesTheIDInAChannel(t *testing.T) {
+	t.Parallel()
+	for template, want := range map[string]string{
+		"couple:updates:ID":      "ID",
+		"weddings:updates:ID:7":  "ID",
+		"couple:v2:updates:ID":   "ID",
+		"couple:ID":              "ID",
+		"couple:ID:updates":      "ID",
+		"couple:ID:chat":         "ID chat",
+		"couple:chat:ID:42":      "chat ID",
+		"couple:updates:updates": "updates",
+		"couple:updates":         "",
+		"couple":                 "",
+		"supplier:dashboard:ID":  "",
+	} {
+		for _, id := range []string{"miller", "c1", "42"} {
+			channel := strings.ReplaceAll(template, "ID", id)
+			if got := strings.Join(event.CoupleSegments(channel), " "); got != strings.ReplaceAll(want, "ID", id) {
+				t.Errorf("%s has the IDs %q, want %q", channel, got, want)
+			}
+		}
+	}
+}
