@@ -198,13 +198,13 @@ func TestEraseMentionsOfSubject(t *testing.T) {
 		channel, words, target, theirOwner string
 		rows                               uint64
 	}{
-		"couple":       {couple(t, "cpl_8Rn3y"), "supplier:42:messages:cpl_8Rn3y", "cpl_8Rn3y is unknown", "couple:updates:cpl_8Rn3y", "cpl_8Rn3y", 7},
+		"couple":       {couple(t, "cpl_8Rn3y"), "couple:v2:updates:cpl_8Rn3y", "coupleId=cpl_8Rn3y is unknown", "couple:updates:cpl_8Rn3y", "cpl_8Rn3y", 7},
 		"number":       {couple(t, "4711"), "couple:messages:4711", "couple:4711 is unknown", "4711", "4711", 7},
 		"address":      {person("Ada.o'Neil@venue.example"), "supplier:7", "550 <ada.o'neil@venue.example>: no such user", "Ada.O'Neil@venue.example", "7", 4},
 		"phone":        {person("+33 6 12 34 56 78"), "supplier:33612345678", "(+33)612345678 has no WhatsApp", "+33612345678", "7", 6},
 		"trunk prefix": {person("+447700900123"), "supplier:7", "+44 (0)7700 900123 2 times", "+44 7700 900123", "7", 4},
 		"punycode":     {person("søren@blåbær.example"), "supplier:7", "550 <søren@xn--blbr-roah.example>", "Søren@Blåbær.example", "7", 4},
-		"quoted word":  {couple(t, "anna-jonas"), "couple:anna-jonas", "couple:anna-jonas, 'gone'", "anna-jonas", "anna-jonas", 7},
+		"quoted word":  {couple(t, "anna-jonas"), "couple:anna-jonas:chat", "couple:anna-jonas, 'gone'", "anna-jonas", "anna-jonas", 7},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,7 +15,7 @@ import (
 // Search finds the spellings of one address in text.
 type Search struct {
 	// These fields describe a simpler search that ClickHouse can run without knowing the address. Pattern (RE2) finds
-	// candidates, using its capture group if it has one. Matches of Ignored are removed from each candidate, and the
+	// candidates, which are its capture group. Matches of Ignored are removed from each candidate, and the
 	// rest must be one of Names. If Fold is set, the text is in lower case.
 	Pattern, Ignored string
 	Names            []string // the first is the address's key
@@ -56,9 +56,9 @@ func NewSearch(text string) (*Search, error) {
 		}
 		s.forMailbox(key, a.Value)
 	case whatsAppUser.MatchString(key), slackID.MatchString(key):
-		s.Pattern, s.start = `[A-Z]{2}[.][A-Za-z0-9.]*[A-Za-z0-9]|[A-Za-z0-9]+`, regexp.MustCompile(`\b`+regexp.QuoteMeta(key)+`\b`)
+		s.Pattern, s.start = `([A-Z]{2}[.][A-Za-z0-9.]*[A-Za-z0-9]|[A-Za-z0-9]+)`, regexp.MustCompile(`\b`+regexp.QuoteMeta(key)+`\b`)
 	case strings.HasPrefix(key, "#") && utf8.ValidString(key): // within a text, it could be a hashtag or a number
-		s.Pattern, s.start = `^#.*`, regexp.MustCompile(`^`+regexp.QuoteMeta(key)+`$`)
+		s.Pattern, s.start = `^(#.*)`, regexp.MustCompile(`^`+regexp.QuoteMeta(key)+`$`)
 	case ResemblesPhone(text) && len(key) >= minDigits && len(key) <= maxDigits:
 		s.forNumber(key)
 	default:
@@ -74,7 +74,7 @@ func (s *Search) forMailbox(key, value string) {
 	if domain, err := idna.Lookup.ToUnicode(s.domain); err == nil && domain != s.domain {
 		s.Names, label = append(s.Names, local+"@"+domain), unicodeLabel
 	}
-	s.Pattern = localPart + `(?:'` + localPart + `)*@` + label + `(?:[.]` + label + `)*`
+	s.Pattern = `(` + localPart + `(?:'` + localPart + `)*@` + label + `(?:[.]` + label + `)*)`
 	quoted := strings.ToLower(value[:strings.LastIndexByte(value, '@')])
 	s.start = regexp.MustCompile(beforeMailbox + `(?:` + regexp.QuoteMeta(local) + `"?|` + regexp.QuoteMeta(quoted) + `)@`)
 }

@@ -14,7 +14,8 @@ import (
 )
 
 // DataSubject is a couple or a person whose personal data is to be exported or erased. Its methods report
-// whether a piece of data mentions the subject. It is safe for concurrent use.
+// whether a piece of data mentions the subject: a person's address anywhere, but a couple's ID only where it is marked as one.
+// It is safe for concurrent use.
 type DataSubject struct {
 	Wedding string // the couple's ID (weddingId or coupleId in events); empty for a person
 	Person  string // the email address or phone number as given; empty for a couple
@@ -24,31 +25,30 @@ type DataSubject struct {
 	Agency string
 
 	// These fields describe how to search a string, with RE2 patterns that ClickHouse can run too. Pattern finds
-	// candidates, using its capture group if it has one. Matches of Ignored are removed from each candidate, and
+	// candidates, which are its capture groups. Matches of Ignored are removed from each candidate, and
 	// the rest must be one of [DataSubject.Names]. If Fold is set, the comparison ignores case.
 	Pattern, Ignored, Name string
 	Fold                   bool
 
-	answers    *[]string       // a pointer keeps the type comparable
-	pattern    *regexp.Regexp  // for a couple
-	search     *address.Search // for a person
-	filter     *sift.Filter    // for a person
-	needsLabel bool            // the ID is ambiguous, so it counts only where it is labeled as a couple's ID
+	answers *[]string       // a pointer keeps the type comparable
+	pattern *regexp.Regexp  // for a couple
+	search  *address.Search // for a person
+	filter  *sift.Filter    // for a person
 }
 
 // Search patterns. They contain no backslashes, because ClickHouse unescapes patterns twice.
 //
-// An ID with both letters and digits is distinctive, so it matches anywhere. An ID that is only a number or only
-// a word could mean something else, so it matches only after a label, as in coupleId=42, and in a couple's
-// channel: as the first number or the last word of the channel name. The patterns do not consume the character
-// after an ID, because the next match may need it.
+// A couple's ID counts only in an owner, as in coupleId=42, and among the [OwnerSegments] of a couple's channel. The patterns do
+// not consume the character after an ID, because the next match may need it.
 const (
-	distinctID  = `[A-Za-z0-9_-]+(?:[.][A-Za-z0-9_-]+)*`
-	anyKind     = `couple|wedding`
-	coupleLabel = `(?:^|[^A-Za-z0-9_.-])(?:` + anyKind + `)s?`
-	numberID    = coupleLabel + `(?:(?::[A-Za-z_.-]+)*:|_?[Ii][Dd]=)([0-9][A-Za-z0-9_.-]*)`
-	wordID      = coupleLabel + `(?:(?::[A-Za-z0-9_.-]+)*:|_?[Ii][Dd]=)([A-Za-z0-9_.-]+:?)`
-	blank       = ` ` // matches nothing, because IDs contain no spaces
+	anyKind    = `couple|wedding`
+	anySegment = `(?:[*]|[A-Za-z0-9_-]+(?:[.]+[A-Za-z0-9_-]+)*)`
+	anyID      = `(` + anySegment + `)`
+	inOwner    = `_?[Ii][Dd]=` + anyID
+	afterWord  = `(?::` + anySegment + `)*?:(?:updates|dashboard):` + anyID
+	afterKind  = `:` + anyID + `(?::` + anyID + `)?`
+	labeledID  = `(?:^|[^A-Za-z0-9_.-])(?:` + anyKind + `)s?(?:` + inOwner + `|` + afterWord + `|` + afterKind + `)`
+	blank      = ` ` // matches nothing, because IDs contain no spaces
 )
 
 // Couple returns the data subject for a wedding ID.
@@ -63,13 +63,8 @@ func NewDataSubject(wedding string, kind IDKind, person string) (*DataSubject, e
 	if n.ID == "" || len(n.ID) > MaxIDBytes {
 		return nil, fmt.Errorf("wedding %.80q: the ID must be 1 to %d bytes long", wedding, MaxIDBytes)
 	}
-	s := &DataSubject{Wedding: wedding, Kind: n.Kind, Name: n.ID, Ignored: blank, Pattern: distinctID}
-	if n.IsNumber() {
-		s.needsLabel, s.Pattern = true, numberID
-	} else if n.Kind != BareID || !strings.ContainsAny(n.ID, "0123456789") {
-		s.needsLabel, s.Pattern = true, wordID
-	}
-	s.Pattern = strings.Replace(s.Pattern, anyKind, cmp.Or(string(n.Kind), anyKind), 1)
+	s := &DataSubject{Wedding: wedding, Kind: n.Kind, Name: n.ID, Ignored: blank}
+	s.Pattern = strings.Replace(labeledID, anyKind, cmp.Or(string(n.Kind), anyKind), 1)
 	s.pattern = regexp.MustCompile(s.Pattern)
 	return s, nil
 }
@@ -114,7 +109,7 @@ func (s *DataSubject) In(text string) bool {
 	if !strings.Contains(text, s.Name) {
 		return false // fast path for the common case
 	}
-	return slices.ContainsFunc(s.pattern.FindAllStringSubmatch(text, -1), func(found []string) bool { return found[len(found)-1] == s.Name })
+	return slices.ContainsFunc(s.pattern.FindAllStringSubmatch(text, -1), func(found []string) bool { return slices.Contains(found[1:], s.Name) })
 }
 
 // InJSON reports whether a JSON value mentions the subject, in any string or in a field that holds a couple's ID.
@@ -147,7 +142,7 @@ func (s *DataSubject) inValue(field string, value any) bool {
 			if strings.EqualFold(name, "id") {
 				within = field
 			}
-			if !s.needsLabel && s.In(name) || s.inValue(within, item) {
+			if s.In(name) || s.inValue(within, item) {
 				return true
 			}
 		}

@@ -21,7 +21,7 @@ func TestCoupleIsFoundByLabel(t *testing.T) {
 		{"815", "portal:coupleId=815a", false},
 		{"meyer", "portal:coupleId=kim,weddingId=meyer", true},
 		{"meyer", "portal:venueId=meyer", false},
-		{"meyer", "couple:meyer:notes", false},
+		{"meyer", "couple:meyer:notes", true},
 	} {
 		who, err := event.Couple(c.id)
 		if err != nil {

@@ -13,8 +13,12 @@ func TestCoupleIsNamed(t *testing.T) {
 		want     bool
 	}{
 		{"c9", "couple:updates:c9", true},
-		{"c9", "supplier:42:messages:c9", true},
-		{"c9", "c9:guests", true},
+		{"c9", "supplier:42:messages:c9", false},
+		{"c9", "12 Park Lane, London c9", false},
+		{"c9", "couple:*:c9", true},
+		{"v2", "couple:v2:updates:c9", false},
+		{"c9", "couple:v2:updates:c9", true},
+		{"42", "couple:updates:c9:42", false},
 		{"c9", "couple:updates:c99", false},
 		{"c9", "couple:updates:C9", false},
 		{"cpl_7Qm2x", `replayed channel "couple:updates:cpl_7Qm2x".`, true},
@@ -39,9 +43,9 @@ func TestCoupleIsNamed(t *testing.T) {
 		id, json string
 		want     bool
 	}{
-		{"c9", `{"about":{"links":["https://plan.example.com/c9/guests"]}}`, true},
-		{"c9", `{"c9":true}`, true},
-		{"c9", `{"note":"\u00639"}`, true},
+		{"c9", `{"about":{"links":["https://plan.example.com/c9/guests"]}}`, false},
+		{"c9", `{"c9":true}`, false},
+		{"c9", `{"coupleId":"\u00639"}`, true},
 		{"c9", `{"note":"c99"}`, false},
 		{"42", `{"couple_id":42}`, true},
 		{"42", `{"couple":{"id":"42"}}`, true},

@@ -8,40 +8,43 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Concerns returns a function that reports whether an event is about a couple or a person. The function examines
-// the event's payload, IDs, channel and source. It uses the mappings' patterns to find a couple's ID in a channel.
+// Concerns returns a function that reports whether an event belongs to a couple, or mentions a person or an agency.
 func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
-	var patterns []event.Pattern
 	if who.Wedding != "" {
-		patterns = r.patternsOf((*route).capturesCouple)
+		return func(ev *event.Event) bool { return r.belongsTo(who, ev) }
 	}
 	return func(ev *event.Event) bool {
-		names := ev.WeddingNames(nil)
-		for _, p := range patterns {
-			if vars, ok := p.Match(ev.Channel); ok {
-				names = append(names, event.WeddingName{Kind: event.WeddingID, ID: vars["weddingId"]}, event.WeddingName{Kind: event.CoupleID, ID: vars["coupleId"]})
-			}
-		}
-		if ev.Source == event.SystemSource && ev.WeddingID != "" { // its coupleId may be the wedding's ID
-			names = []event.WeddingName{event.ParseWeddingName(ev.WeddingID)}
-		}
-		// An ID without a kind is a copy of one that has a kind, if there is one.
-		others := slices.ContainsFunc(names, func(n event.WeddingName) bool { return n.ID == who.Name && !who.Is(n) })
-		if slices.ContainsFunc(names, func(n event.WeddingName) bool { return who.Is(n) && (n.Kind != event.BareID || !others) }) {
-			return true
-		}
 		texts := slices.AppendSeq([]string{ev.Channel, ev.Source, ev.ID, ev.CorrelationID}, maps.Values(ev.OwnIntent().Proposes))
-		if who.In(strings.Join(texts, "\n")) {
-			return true
-		}
-		unambiguous := !others || who.Person != ""
-		return unambiguous && (who.Is(event.ParseWeddingName(ev.WeddingID)) || who.InJSON(ev.Payload))
+		return who.In(strings.Join(texts, "\n")) || who.Is(event.ParseWeddingName(ev.WeddingID)) || who.InJSON(ev.Payload)
 	}
 }
 
-// capturesCouple reports whether a mapping's pattern captures a wedding's or a couple's ID.
-func (r *route) capturesCouple() bool {
-	return slices.ContainsFunc(r.captures, func(c capture) bool { return event.IsCoupleVar(c.name) })
+// belongsTo reports whether an event names a couple's wedding, or is on their channel. The rest of its payload counts only
+// if it names no wedding.
+func (r *Registry) belongsTo(couple *event.DataSubject, ev *event.Event) bool {
+	_, vars := r.OwnerOf(ev.Channel)
+	names := allNames(ev, vars)
+	// An ID without a kind is a copy of one that has a kind, if there is one.
+	others := slices.ContainsFunc(names, func(n event.WeddingName) bool { return n.ID == couple.Name && !couple.Is(n) })
+	if slices.ContainsFunc(names, func(n event.WeddingName) bool { return couple.Is(n) && (n.Kind != event.BareID || !others) }) {
+		return true
+	}
+	settled := vars != nil || slices.ContainsFunc(names, func(n event.WeddingName) bool { return event.MayName(ev.Channel, n) })
+	if !settled && couple.In(ev.Channel) {
+		return true
+	}
+	return len(names) == 0 && couple.InJSON(ev.Payload)
+}
+
+// allNames returns the names of an event's wedding, and those of its channel's wedding, which may be another.
+func allNames(ev *event.Event, vars map[string]string) (names []event.WeddingName) {
+	if ev.WeddingID != "" {
+		names = append(names, event.ParseWeddingName(ev.WeddingID))
+	}
+	if ev.Source == event.SystemSource && len(names) > 0 { // its coupleId may be the wedding's ID
+		return names
+	}
+	return slices.Concat(names, ev.WeddingNames(vars), (&event.Event{Channel: ev.Channel}).WeddingNames(vars))
 }
 
 // IntegrationsWith returns the integrations whose stored JSON, or that of their account, passes a filter. It decodes no others.

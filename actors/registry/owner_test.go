@@ -68,7 +68,7 @@ func TestEventOwnership(t *testing.T) {
 	}
 	for pattern, of := range map[string]string{
 		"supplier:dashboard:tom:*": "tom", "supplier:31:news": "31", "supplier:news:everybody": "",
-		 "boards:tom:2": "tom", "supplier:news:rosa": "", "supplier:news:*": "", "supplier:{supplierId}:31": "", "**": "",
+		"boards:tom:2": "tom", "supplier:news:rosa": "", "supplier:news:*": "", "supplier:{supplierId}:31": "", "**": "",
 	} {
 		wrong := n.Unreachable(&event.Mapping{Pattern: pattern, Targets: []event.Target{{Category: event.VenueManagement}, {Integration: "florist"}, {Integration: "nobody"}}})
 		switch {

@@ -49,16 +49,11 @@ func appendAlphanumeric(to, text []byte) []byte {
 }
 
 // PatternsTo returns the patterns of the mappings that have a wanted target. wanted must not call the registry.
-func (r *Registry) PatternsTo(wanted func(event.Target) bool) []event.Pattern {
-	return r.patternsOf(func(route *route) bool { return slices.ContainsFunc(route.mapping.Targets, wanted) })
-}
-
-// patternsOf returns the patterns of the wanted mappings.
-func (r *Registry) patternsOf(wanted func(*route) bool) (all []event.Pattern) {
+func (r *Registry) PatternsTo(wanted func(event.Target) bool) (all []event.Pattern) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for _, route := range r.index.mappings {
-		if !wanted(route) {
+		if !slices.ContainsFunc(route.mapping.Targets, wanted) {
 			continue
 		}
 		if p, err := event.ParsePattern(route.mapping.Pattern); err == nil {

@@ -26,7 +26,7 @@ type Mention struct {
 }
 
 // Scrub removes everything that mentions a data subject, and returns it. A fact whose value is removed becomes unknown,
-// so that no older value takes its place.
+// so that no older value takes its place. Another couple loses only its links to the wedding, which keeps all of its own texts.
 func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	s := scrubber{who: who, wedding: PublicID(w.ID)}
 	before := w.beginChange()
@@ -55,7 +55,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	for i := range w.History {
 		s.source(&w.History[i].Source)
 	}
-	w.Channels = s.list("channel", w.Channels)
+	w.Channels = s.channels(w.Channels)
 	w.CoupleIDs = slices.DeleteFunc(w.CoupleIDs, func(id string) bool {
 		return who.Is(facts.CoupleName(id)) && !w.Named(facts.CoupleName(id).String()) && s.note("couple", id) // it is their second wedding
 	})
@@ -64,7 +64,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 		return !w.recipients().Tracks(w.Peek(Address{Integration: integration}))
 	})
 	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
-	w.forgetDuplicates(func(id string) bool { return s.finds("couple", id) })
+	w.forgetDuplicates(s.duplicate)
 	w.Vacancies = slices.DeleteFunc(w.Vacancies, s.vacancy)
 	maps.DeleteFunc(w.People, s.person)
 	w.noteChanges(w.facts().Values(), now) // for the sheets of those who are gone
@@ -86,8 +86,11 @@ type scrubber struct {
 	found   []Mention
 }
 
-// finds reports whether text mentions the subject, and notes the mention.
-func (s *scrubber) finds(as, text string) bool {
+// finds reports whether one of the wedding's own texts mentions the subject, and notes the mention. No such text is a couple's.
+func (s *scrubber) finds(as, text string) bool { return s.who.Wedding == "" && s.refers(as, text) }
+
+// refers is like finds, for a source, an owner or a channel, which may be a couple's too.
+func (s *scrubber) refers(as, text string) bool {
 	if !s.who.In(text) && (facts.Declared(as).Type != fact.List || !s.who.InJSON([]byte(text))) {
 		return false
 	}
@@ -104,13 +107,18 @@ func (s *scrubber) clear(as string, text *string) bool {
 	return found
 }
 
-func (s *scrubber) list(as string, all []string) []string {
-	return slices.DeleteFunc(all, func(text string) bool { return s.finds(as, text) })
+func (s *scrubber) channels(all []string) []string {
+	return slices.DeleteFunc(all, func(channel string) bool { return s.refers("channel", channel) })
+}
+
+// duplicate reports whether the ID of a former duplicate is the subject's.
+func (s *scrubber) duplicate(id string) bool {
+	return s.who.Is(event.ParseWeddingName(id)) && s.note("couple", id) || s.finds("couple", id)
 }
 
 // source keeps only the kind of a source that mentions the subject.
 func (s *scrubber) source(source *string) {
-	if s.finds("source", *source) {
+	if s.refers("source", *source) {
 		*source, _, _ = strings.Cut(*source, ":")
 	}
 }
@@ -118,7 +126,7 @@ func (s *scrubber) source(source *string) {
 // claim reports whether it has removed the claim's value.
 func (s *scrubber) claim(fact string, c *Claim) bool {
 	s.source(&c.Source)
-	if s.finds("source", c.Author) {
+	if s.refers("source", c.Author) {
 		c.Author = event.Erased
 	}
 	hasItems := fact == FactSchedule || facts.IsSchedulePart(fact)
@@ -209,12 +217,15 @@ func (s *scrubber) conflict(c *Conflict) bool {
 		return false
 	}
 	inValues := s.finds(c.Fact, c.Value) || s.finds(c.Fact, c.OtherValue)
-	return inValues || s.finds("source", c.Source) || s.finds("source", c.OtherSource)
+	return inValues || s.refers("source", c.Source) || s.refers("source", c.OtherSource)
 }
 
 // webhook reports whether the event of a waiting webhook, which may be nil, mentions the subject.
 func (s *scrubber) webhook(ev *event.Event) bool {
-	return ev != nil && (s.who.In(ev.Channel) || s.who.InJSON(ev.Payload)) && s.note("webhook", string(ev.Payload))
+	if ev == nil || s.who.Wedding != "" {
+		return false
+	}
+	return (s.who.In(ev.Channel) || s.who.InJSON(ev.Payload)) && s.note("webhook", string(ev.Payload))
 }
 
 // participant reports whether the whole participant must be removed.
@@ -222,11 +233,14 @@ func (s *scrubber) participant(p *Participant) bool {
 	if p.Former != nil && s.participant(p.Former) {
 		p.Former = nil
 	}
-	s.clear("couple", &p.Misled)
+	if s.duplicate(p.Misled) {
+		p.Misled = ""
+	}
 	s.clear("participant", &p.Name)
 	s.clear("participant", &p.Role)
 	s.clear("participant", &p.Phone)
-	p.Channels, p.Bookings = s.list("channel", p.Channels), s.list("booking", p.Bookings)
+	p.Channels = s.channels(p.Channels)
+	p.Bookings = slices.DeleteFunc(p.Bookings, func(id string) bool { return s.finds("booking", id) })
 	return s.finds("participant", p.ID) || p.Owner.Mentions(s.who) && s.note("participant", p.Owner.String())
 }
 
@@ -266,7 +280,7 @@ func (s *scrubber) person(key string, p *answers.Person) bool {
 		theirs := func(a Address) bool { return s.finds("recipient", a.To) }
 		p.Chase.Used, p.Chase.Failed = slices.DeleteFunc(p.Chase.Used, theirs), slices.DeleteFunc(p.Chase.Failed, theirs)
 	}
-	theirs := s.finds("person", key) || s.finds("person", key[strings.Index(key, "/")+1:]) // see PersonKey
+	theirs := s.refers("person", key) || s.refers("person", key[strings.Index(key, "/")+1:]) // see PersonKey
 	if theirs && p.Answer != nil {
 		s.noteAnswer(p.Answer)
 	}

@@ -105,8 +105,8 @@ mappings:
 	}
 	for _, e := range []struct{ channel, payload string }{
 		{"couple:updates:c9", `{"text":"We are 90 guests"}`},
-		{"supplier:42:messages:c9", `{"text":"Is the garden free?"}`},
-		{"supplier:42", timeline(`,"about":[{"booking":"c9"}],"phone":"+33 6 12 34 56 78"`)}, // the body sent to the CRM does not mention the couple
+		{"supplier:42:messages:c9", `{"coupleId":"c9","text":"Is the garden free?"}`},
+		{"supplier:42", timeline(`,"about":[{"booking":"c9"}],"phone":"+33 6 12 34 56 78"`)}, // it is another wedding's
 		{"supplier:42", timeline(`,"contact":{"email":"Ada@Venue.example"}`)},
 		{"supplier:42", timeline(`,"contact":{"email":"nada@venue.example"}`)},
 		{"couple:updates:c99", `{"text":"We are 9"}`},
@@ -127,7 +127,7 @@ mappings:
 		return e, got.errors
 	}
 	e, errors := erase("c9")
-	if e.Removed.Events != 3 || e.Removed.Deliveries > 1 || len(e.Settings) != 1 || e.Settings[0].ID != "own" || !strings.Contains(errors, "settings still mention") {
+	if e.Removed.Events != 2 || e.Removed.Deliveries > 0 || len(e.Settings) != 1 || e.Settings[0].ID != "own" || !strings.Contains(errors, "settings still mention") {
 		t.Errorf("of the couple: %+v, %s", e, errors)
 	}
 	d.do("integrations", "delete", "own")
@@ -138,7 +138,7 @@ mappings:
 	if !strings.Contains(out, "backups") || !strings.Contains(out, "until you delete them") {
 		t.Errorf("the output does not mention backups: %s", out)
 	}
-	for channel, want := range map[string]int{"couple:updates:c9": 0, "supplier:42:messages:c9": 0, "supplier:42": 1, "couple:updates:c99": 1} {
+	for channel, want := range map[string]int{"couple:updates:c9": 0, "supplier:42:messages:c9": 0, "supplier:42": 2, "couple:updates:c99": 1} {
 		if left, err := d.node.Journal.History(t.Context(), channel, 0, 10); err != nil || len(left) != want {
 			t.Errorf("%s has %d events, %v; want %d", channel, len(left), err, want)
 		}
@@ -161,7 +161,7 @@ mappings:
   - {id: all, pattern: "planner:*", targets: [{integration: team, digest: {window: 24h}}]}
 `))
 	for _, couple := range []string{"maja-7", "maja-70"} {
-		d.do("publish", "planner:"+couple, "timeline.updated", `{"coupleName":"`+couple+`","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
+		d.do("publish", "planner:"+couple, "timeline.updated", `{"coupleId":"`+couple+`","coupleName":"`+couple+`","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
 	}
 	for _, couple := range []string{"maja-7", "maja-70"} {
 		testnode.ExpectEqual(d.node, "one event and one held delivery of "+couple, [2]int{1, 1}, func() [2]int {

@@ -16,7 +16,7 @@ func TestExportData(t *testing.T) {
 integrations:
   - {id: own, vendor: studiocloud, owner: {coupleId: c9}, settings: {url: "https://crm.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
 `))
-	d.do("publish", "supplier:42:messages:c9", "message.received", `{"text":"1 < 2 & \"quoted\"","from":"ada@venue.example","seat":12345678901234567890}`)
+	d.do("publish", "supplier:42:messages:c9", "message.received", `{"coupleId":"c9","text":"1 < 2 & \"quoted\"","from":"ada@venue.example","seat":12345678901234567890}`)
 	d.do("publish", "supplier:42:messages:c10", "message.received", `{"text":"somebody else's"}`)
 	var got struct {
 		Of        string

@@ -68,7 +68,7 @@ func (a *API) requireNoTwin(ctx context.Context, w *wedding.Wedding) error {
 }
 
 func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, err error) {
-	defer func() { a.audit(ctx, nil, "wedding.merge", in.ID, in.Body.Duplicate, err) }()
+	defer func() { a.audit(ctx, nil, "wedding.merge", in.ID, "weddingId="+in.Body.Duplicate, err) }()
 	if _, err := a.managedWedding(ctx, in.ID, decidesWeddings); err != nil {
 		return nil, err
 	}

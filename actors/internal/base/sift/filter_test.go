@@ -26,7 +26,7 @@ var mentions = map[string][]string{
 	"U0123ABCD":           {"<@U0123ABCD>"},
 	"DE.13491208655302":   {"from DE.13491208655302"},
 	"#blüten/\"und\"mehr": {"#blüten/\"und\"mehr"},
-	"cpl_7Qm2x":           {"see\ncpl_7Qm2x.", "écpl_7Qm2x", "<cpl_7Qm2x>"},
+	"cpl_7Qm2x":           {"see\ncouple:cpl_7Qm2x.", "<couple:chat:cpl_7Qm2x>"},
 	"42":                  {"couple:updates:42", "a, b\ncoupleId=42&c", strings.Repeat("é", 600) + " wedding:42"},
 	"smith":               {"couple:2027:smith", "wedding_id=smith"},
 }

@@ -42,17 +42,16 @@ func Field(name, value string) Term {
 	return around(value+`"`, func(before, _ []byte) bool { return bytes.HasSuffix(before, label) })
 }
 
-// WeddingID returns a term for a wedding's or a couple's ID. As in event.DataSubject, a plain number or word needs a label.
+// WeddingID returns a term for a wedding's or a couple's ID. As in event.DataSubject, it needs a label.
 func WeddingID(id string) Term {
 	if strings.Trim(id, digits+letters+"_-.") != "" {
 		return Text(id)
 	}
-	distinctive := strings.ContainsAny(id, digits) && strings.Trim(id, digits) != ""
 	return around(id, func(before, after []byte) bool {
 		if endsWithAny(before, digits+"_-") || startsWithAny(after, digits+letters+"_-") { // a preceding letter may end an escape
 			return false
 		}
-		return distinctive || mayBeLabeled(before, after)
+		return mayBeLabeled(before, after)
 	})
 }
 
@@ -65,7 +64,7 @@ func mayBeLabeled(before, after []byte) bool {
 	}
 	lead := strings.ToLower(string(before[start:]))
 	isLabel := func(label string) bool { return strings.Contains(lead, label) }
-	if slices.ContainsFunc([]string{"couple", "wedding", "alias", `"id`}, isLabel) {
+	if slices.ContainsFunc([]string{"couple", "wedding", "alias", "misled", `"id`}, isLabel) {
 		return true
 	}
 	// A list's name is further away, so each whole element passes.
