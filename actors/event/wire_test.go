@@ -157,7 +157,7 @@ const (
 		`"disabled":true,"paused":{"reason":"r","by":"admin:ops","at":"2026-06-20T13:00:00.123456789Z"},"resumed":"2026-06-20T13:00:00.125456789Z","created":"2026-06-20T13:00:00.123456789Z",` +
 		`"secretsFor":["https://old.example.com"],"oldSecretsEnd":"2026-06-20T13:00:00.125456789Z"}`
 	mappingJSON = `{"v":1,"id":"m1","name":"n","pattern":"supplier:dashboard:{supplierId}","types":["timeline.updated"],` +
-		`"targets":[{"category":"photography-crm"},{"integration":"slack-1","types":["timeline.updated"],"recipients":["#weddings"],"quietHours":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"digest":{"window":"15m0s"},"critical":["wedding.cancelled"]}],"when":"true","fields":{"notes":"1"},"chargedTo":"supplierId=42"}`
+		`"targets":[{"category":"photography-crm"},{"integration":"slack-1","types":["timeline.updated"],"recipients":["#weddings"],"quietHours":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"digest":{"window":"15m0s"},"critical":["wedding.cancelled"]}],"when":"true","fields":{"notes":"1"},"shared":true,"chargedTo":"supplierId=42"}`
 	healthJSON = `{"integration":"slack-1","vendor":"slack","state":"open","reason":"r","lastError":"e",` +
 		`"lastErrorAt":"2026-06-20T13:00:00.123456789Z","successRate":0.5,"waiting":1,"parked":2,"queued":5,"inFlight":3,"held":4,"heldUntil":"2026-06-20T13:00:00.123456789Z",` +
 		`"nextProbe":"2026-06-20T13:00:00.123456789Z",` +
@@ -197,7 +197,7 @@ func TestWireFormat(t *testing.T) {
 				Integration: "slack-1", Types: []string{"timeline.updated"}, Recipients: []string{"#weddings"},
 				QuietHours: &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "Europe/Paris"}, Digest: &event.Digest{Window: event.Duration(15 * time.Minute)}, Critical: []string{"wedding.cancelled"},
 			}},
-			When: "true", Fields: map[string]string{"notes": "1"}, ChargedTo: "supplierId=42",
+			When: "true", Fields: map[string]string{"notes": "1"}, Shared: true, ChargedTo: "supplierId=42",
 		},
 		healthJSON: event.Health{
 			Integration: "slack-1", Vendor: "slack", State: event.Open, Reason: "r", LastError: "e", LastErrorAt: accepted,
