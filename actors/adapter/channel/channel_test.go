@@ -28,7 +28,7 @@ func appended(t *testing.T, in event.Integration, vars map[string]string, ev *ev
 	if err != nil {
 		t.Fatal(err)
 	}
-	call, err := conn.Call(&event.Delivery{ID: "dlv_1", Vars: vars, Body: body}, time.Unix(1, 0))
+	call, err := conn.Call(&event.Delivery{ID: "dlv_1", Vars: vars, Body: body, Bulk: ev.Bulk, Heavy: ev.Heavy}, time.Unix(1, 0))
 	if err != nil {
 		return nil, err
 	}
@@ -98,6 +98,17 @@ func TestChannelEvent(t *testing.T) {
 	}
 	if via = via[:2]; via[1] != "" {
 		t.Errorf("the event's own way was written to: %v", via)
+	}
+}
+
+func TestForwardedEventKeepsItsClass(t *testing.T) {
+	t.Parallel()
+	in := event.Integration{ID: "dash", Settings: json.RawMessage(`{"channel":"a"}`)}
+	for _, ev := range []event.Event{{}, {Bulk: true}, {Heavy: true}} {
+		ev.Type, ev.Payload = "note.added", json.RawMessage(`{}`)
+		if got, err := appended(t, in, nil, &ev); err != nil || got.Bulk != ev.Bulk || got.Heavy != ev.Heavy {
+			t.Errorf("the copy of %+v is %+v, %v", ev, got, err)
+		}
 	}
 }
 
