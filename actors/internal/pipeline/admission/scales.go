@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 const (
@@ -26,14 +27,16 @@ const (
 type scales struct {
 	lightWork int
 
-	mu                sync.Mutex
-	callers, subjects flows
-	halvedAt          time.Time
+	mu       sync.Mutex
+	callers  flows
+	updates  flows // by wedding; apart from the others, so that no backlog of those makes a wedding's change heavy
+	others   flows // by wedding or channel
+	halvedAt time.Time
 }
 
 // mark counts the events of one request, and sets Heavy in each. work has the number of each event's deliveries, which is at least 1.
 func (s *scales) mark(events []*event.Event, work []int, now time.Time) {
-	total, bySubject := 0, map[string]int{}
+	total, bySubject := 0, map[subject]int{}
 	for i, ev := range events {
 		total += work[i]
 		bySubject[subjectOf(ev)] += work[i]
@@ -43,21 +46,34 @@ func (s *scales) mark(events []*event.Event, work []int, now time.Time) {
 	defer s.mu.Unlock()
 	s.age(now)
 	heavyCaller := s.callers.add(cmp.Or(events[0].Caller, events[0].Source), total) > s.lightWork
-	heavy := map[string]bool{}
-	for subject, n := range bySubject {
-		heavy[subject] = s.subjects.add(subject, n) > s.lightWork
+	heavy := map[subject]bool{}
+	for about, n := range bySubject {
+		peers := &s.others
+		if about.update {
+			peers = &s.updates
+		}
+		heavy[about] = peers.add(about.id, n) > s.lightWork
 	}
 	for _, ev := range events {
 		ev.Heavy = heavyCaller && heavy[subjectOf(ev)]
 	}
 }
 
-func subjectOf(ev *event.Event) string { return cmp.Or(ev.WeddingID, ev.Channel) }
+// subject identifies an event's second flow.
+type subject struct {
+	id     string
+	update bool
+}
+
+func subjectOf(ev *event.Event) subject {
+	return subject{id: cmp.Or(ev.WeddingID, ev.Channel), update: ev.WeddingID != "" && facts.IsUpdate(ev.Type)}
+}
 
 func (s *scales) age(now time.Time) {
 	if times := int64(now.Sub(s.halvedAt) / halfLife); times > 0 {
 		s.callers.halve(times)
-		s.subjects.halve(times)
+		s.updates.halve(times)
+		s.others.halve(times)
 		s.halvedAt = now
 	}
 }

@@ -42,6 +42,10 @@ func TestOnlyThePublishersOfABacklogAreRefused(t *testing.T) {
 		"broadcasts of her key": {
 			func(i int) event.Event { return event.Event{Caller: "key", Channel: fmt.Sprint(i), Type: "broadcast"} }, own,
 		},
+		"notes of her key about many weddings": {
+			func(i int) event.Event { return event.Event{Caller: "key", WeddingID: fmt.Sprint(i), Type: "note"} },
+			event.Event{Caller: "key", WeddingID: "hers", Type: "timeline.updated"},
+		},
 		"many clients on one channel": {
 			func(i int) event.Event {
 				return event.Event{Source: fmt.Sprint("client:", i), Channel: "busy", Type: "note"}
@@ -104,6 +108,25 @@ func TestSteadyTrafficStaysLightBesideAnImport(t *testing.T) {
 				t.Fatalf("event %d is heavy", i)
 			}
 			<-time.After(200 * time.Millisecond)
+		}
+	})
+}
+
+func TestABacklogOfChangesIsHeavy(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		p := publishersWith(admission.Backlog{})
+		var last *event.Event
+		for i := range 10_000 {
+			last = &event.Event{WeddingID: fmt.Sprint(i), Type: "timeline.updated"}
+			done, err := p.Admit(t.Context(), []*event.Event{last})
+			if err != nil {
+				t.Fatal(err)
+			}
+			done()
+		}
+		if !last.Heavy {
+			t.Error("the last of 10,000 changes is light")
 		}
 	})
 }
