@@ -83,6 +83,7 @@ type (
 	Sweep struct {
 		Behind     bool // the lanes are waiting for the log or for weddings, and not for the vendor or a call slot
 		AwaitsSlot bool // the integration has no call in flight, and is in the queue for a call slot
+		SlotsFull  bool // it waits because the node has no free slot, and not for an owner's or an account's limit
 	}
 )
 
@@ -96,13 +97,13 @@ const (
 	// SweepEvery is the interval at which an Inbox spills slow deliveries, removes the queue entries that finished out
 	// of turn, and retries writing to a full log.
 	SweepEvery = 100 * time.Millisecond
-	// spillAfter is the number of sweeps for which a delivery may keep its event open while it waits for its vendor or a call slot.
+	// spillAfter is the number of sweeps for which a delivery may keep its event open while its vendor does not respond.
 	spillAfter = 10
-	// spillLatest applies to all other waits, which spilling would only make longer.
+	// spillLatest applies to all other waits. Storing a delivery and reading it back costs more than sending it.
 	spillLatest = 100
-	// shortLine is the number of offers that may wait until spillLatest for a call slot, or for a vendor that keeps responding.
-	// Storing so few at a time costs more than sending them.
-	shortLine = 16
+	// paceFor is the number of sweeps for which heavy deliveries slow routing down while they wait for one of the node's slots.
+	// After a longer wait the slots are stuck rather than busy, and a vendor's outage must not hold up publishers.
+	paceFor = 20
 	// storeBatch is the number of deliveries that one Sync stores at most.
 	storeBatch = 256
 )
@@ -121,6 +122,7 @@ type queueState struct {
 type sweepState struct {
 	scheduled bool
 	finished  bool   // a task has finished since the last sweep
+	slotsFull int    // consecutive sweeps with Sweep.SlotsFull
 	spillTo   uint64 // tasks up to this number must be stored
 	remove    bool   // all removable entries must be removed
 	full      bool   // the log refused the last Store
@@ -160,7 +162,12 @@ func (in *Inbox) scheduleSweep() {
 
 func (m Sweep) apply(in *Inbox) {
 	s := &in.sweeps
-	behind := m.Behind && in.when.Accept // a faster node would not send them either
+	s.slotsFull++
+	if !m.SlotsFull {
+		s.slotsFull = 0
+	}
+	paces := m.SlotsFull && s.slotsFull <= paceFor && in.Rank().Heavy()
+	behind := (m.Behind || paces) && in.when.Accept // a faster node would not send them either
 	if !behind {
 		in.take(in.volatile)
 	}
@@ -169,7 +176,7 @@ func (m Sweep) apply(in *Inbox) {
 		in.take(in.deferred)
 	}
 	s.scheduled, s.full, s.saved, s.remove = false, false, false, len(in.removable) > 0
-	moving := (s.finished || m.AwaitsSlot) && len(in.volatile) <= shortLine
+	moving := (s.finished || m.AwaitsSlot) && in.when.Spare
 	s.finished = false
 	for _, t := range in.volatile {
 		t.sweeps++

@@ -3,7 +3,7 @@ package core
 import "slices"
 
 // Taken is the effect by which Offers reports that a delivery no longer counts as work in progress. It is acknowledged, or it
-// waits for something that routing fewer events would not speed up, such as its vendor, a pause or a call slot.
+// waits for something that routing fewer events would not speed up, such as its vendor, a pause or its own limit.
 // Each delivery is taken once.
 type Taken struct{ Seq uint64 }
 

@@ -10,28 +10,35 @@ import (
 func TestTheKindOfWaitDecidesWhenAnOfferIsTakenAndSpilled(t *testing.T) {
 	t.Parallel()
 	type sweeps struct{ taken, spilled int }
+	full := core.Sweep{AwaitsSlot: true, SlotsFull: true}
 	for name, tc := range map[string]struct {
-		sweep  core.Sweep
-		offers uint64
-		want   sweeps
+		sweep          core.Sweep
+		heavy, crowded bool
+		want           sweeps
 	}{
-		"vendor":                  {core.Sweep{}, 1, sweeps{1, 10}},
-		"log or wedding":          {core.Sweep{Behind: true}, 1, sweeps{0, 100}},
-		"call slot":               {core.Sweep{AwaitsSlot: true}, 1, sweeps{1, 100}},
-		"call slot, in long line": {core.Sweep{AwaitsSlot: true}, 17, sweeps{1, 10}},
+		"vendor":                    {sweep: core.Sweep{}, want: sweeps{1, 10}},
+		"log or wedding":            {sweep: core.Sweep{Behind: true}, want: sweeps{0, 100}},
+		"owner's slot":              {sweep: core.Sweep{AwaitsSlot: true}, want: sweeps{1, 100}},
+		"owner's slot, heavy":       {sweep: core.Sweep{AwaitsSlot: true}, heavy: true, want: sweeps{1, 100}},
+		"slot, without much memory": {sweep: core.Sweep{AwaitsSlot: true}, crowded: true, want: sweeps{1, 10}},
+		"node's slot":               {sweep: full, want: sweeps{1, 100}},
+		"node's slot, heavy":        {sweep: full, heavy: true, want: sweeps{21, 100}},
 	} {
+		const offers = 3
 		h := newHarness(core.Retries{})
-		h.step(core.Conditions{Lease: true, Load: true, Accept: true, Spare: true})
-		for seq := range tc.offers {
-			h.offer(routed("a", seq+1))
+		h.step(core.Conditions{Lease: true, Load: true, Accept: true, Spare: !tc.crowded})
+		for seq := range uint64(offers) {
+			d := routed("a", seq+1)
+			d.Heavy = tc.heavy
+			h.offer(d)
 		}
 		taken, spilled := 0, 0
 		for sweep := 1; sweep <= 100; sweep++ {
 			effects := h.Step(tc.sweep, h.now)
-			if replies := all[core.Reply](effects); len(replies) > 0 && replies[0].Taken == tc.offers {
+			if replies := all[core.Reply](effects); len(replies) > 0 && replies[0].Taken == offers {
 				taken = sweep
 			}
-			if syncs := all[core.Sync](effects); len(syncs) > 0 && len(syncs[0].Store) == int(tc.offers) {
+			if syncs := all[core.Sync](effects); len(syncs) > 0 && len(syncs[0].Store) == offers {
 				spilled = sweep
 			}
 		}

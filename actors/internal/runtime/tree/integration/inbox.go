@@ -96,12 +96,12 @@ func (in *integration) step(input core.InboxInput) {
 	}
 }
 
-// sweepNow reports the cause of the lanes' wait to the Inbox. Only a wait for the log or for weddings means that the node is behind,
-// because routing fewer events would not free a call slot.
+// sweepNow reports the cause of the lanes' wait to the Inbox.
 func (in *integration) sweepNow() {
 	holds, idle := in.holds(), in.calling() == 0
 	onlyAsking := idle && !in.queued && holds.Applies(hold.Wedding)
-	in.step(core.Sweep{Behind: holds.Applies(hold.Busy) || onlyAsking, AwaitsSlot: idle && in.queued})
+	awaitsSlot := idle && in.queued
+	in.step(core.Sweep{Behind: holds.Applies(hold.Busy) || onlyAsking, AwaitsSlot: awaitsSlot, SlotsFull: awaitsSlot && in.cfg.Gate.Full()})
 }
 
 // sync starts a worker that uses the log for the Inbox.
