@@ -15,7 +15,7 @@ FASTER := -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400' \
 export GOFLAGS := $(strip $(subst $(FASTER),,$(GOFLAGS)) $(FASTER))
 export CGO_ENABLED ?= 0
 
-# The latest release, which loadtest/upgrade builds.
+# The latest release, which loadtest/upgrade and "make compare" build.
 RELEASED := 475938d1
 
 BIN     := bin/wedsync
@@ -161,7 +161,15 @@ cover: deps deps-slow ## Run all tests and print the statement coverage; fails b
 	$(SCRIPTS)/cover.sh $(COVERMIN) $(SHORT_CHAOS)
 
 ## Measure and explore
-.PHONY: bench bench-bystander bench-edge microbench chaos season simulate simulate-people
+.PHONY: compare bench bench-bystander bench-edge microbench chaos season simulate simulate-people
+
+compare: build $(TOOLS)/wedsync@$(RELEASED) ## Compare the speed with the latest release's (ARGS="-cases instant,burst")
+	exec go run ./loadtest/bench -binary $(BIN) -before $(TOOLS)/wedsync@$(RELEASED) -only compare $(ARGS)
+
+$(TOOLS)/wedsync@$(RELEASED):
+	source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
+		git archive $(RELEASED) | tar -x -C "$$source"; \
+		cd "$$source"; $(CURDIR)/$(SCRIPTS)/build.sh $@ ./cmd/wedsync
 
 bench: build deps-js deps-browser ## Measure a node against its targets and print a table (ARGS="-only latency")
 	exec go run ./loadtest/bench -binary $(BIN) $(ARGS)

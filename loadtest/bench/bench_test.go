@@ -71,15 +71,23 @@ func TestChoose(t *testing.T) {
 
 func TestChooseSurgeCases(t *testing.T) {
 	t.Parallel()
-	if got := fmt.Sprint(chooseSurgeCases("kill/0ms,1/3x", false)); got != "[1/300ms/3x 1/0ms/3x 3/0ms/kill]" {
+	if got := fmt.Sprint(chooseSurgeCases("kill/0ms,1/3x")); got != "[1/300ms/3x 1/0ms/3x 3/0ms/kill]" {
 		t.Errorf("chose %s", got)
 	}
-	if alone, both := chooseSurgeCases("", false), chooseSurgeCases("", true); len(alone) != 10 || len(both) != 14 {
-		t.Errorf("the defaults are %v, and %v with -before", alone, both)
+	if all := chooseSurgeCases(""); len(all) != 10 {
+		t.Errorf("the defaults are %v", all)
 	}
-	for _, filter := range []string{"1/kill", "5", "before"} {
-		if err := must.Catch(func() { chooseSurgeCases("3x,"+filter, false) }); err == nil || !strings.Contains(err.Error(), `"`+filter+`"`) {
+	for _, filter := range []string{"1/kill", "5"} {
+		if err := must.Catch(func() { chooseSurgeCases("3x," + filter) }); err == nil || !strings.Contains(err.Error(), `"`+filter+`"`) {
 			t.Errorf("%s gives %v", filter, err)
 		}
+	}
+}
+
+func TestRatioOfTurns(t *testing.T) {
+	t.Parallel()
+	got := figure{what: "changes/s"}.row([]float64{20, 66, 36}, []float64{10, 30, 20}).got
+	if want := "2.00 ±0.20 (36 against 20)"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -17,11 +17,10 @@ const (
 // change compares a node with the bare server, which syncs once and makes the same signed calls. A second node delivers
 // the same number of events without facts.
 func change(b *bench) []row {
-	message := func(id string, wedding int) string { return messageBody(id, "w"+strconv.Itoa(wedding)) }
 	runs := b.changesInTurns(
 		broadcasting(b.one(10*changeSuppliers), timelineBody),
 		broadcasting(b.bare(true), timelineBody),
-		broadcasting(b.one(10*changeSuppliers), message),
+		broadcasting(b.one(10*changeSuppliers), noteBody),
 	)
 	return []row{
 		{fmt.Sprintf("one change to a wedding with %d suppliers: rate, CPU time per 1,000, memory", changeSuppliers), runs[0].String(), ""},
@@ -31,6 +30,9 @@ func change(b *bench) []row {
 		{"  the rate relative to deliveries without facts", fmt.Sprintf("%.2f", runs[0].rate/runs[2].rate), ">= 0.8"},
 	}
 }
+
+// noteBody is an event about the nth wedding that states no facts.
+func noteBody(id string, n int) string { return messageBody(id, "w"+strconv.Itoa(n)) }
 
 // changesInTurns sends changes to each side as fast as it takes them.
 func (b *bench) changesInTurns(sides ...*side) []windowResult {
@@ -42,11 +44,12 @@ func (b *bench) changesInTurns(sides ...*side) []windowResult {
 
 // broadcasting makes a side's publishers send each event to all suppliers of a wedding.
 func broadcasting(s *side, body func(id string, wedding int) string) *side {
+	perRole := max(s.vendor.integrations/changeSuppliers, 1)
 	broadcast := func(_, id string) string {
 		n := numberIn(id) % changeWeddings
 		channels := make([]string, changeSuppliers)
-		for i := range channels { // one of ten suppliers for each role
-			channels[i] = fmt.Sprintf(`"supplier:dashboard:s%d:x"`, 10*i+(n+i*(n/10))%10)
+		for i := range channels { // one supplier for each role
+			channels[i] = fmt.Sprintf(`"supplier:dashboard:s%d:x"`, perRole*i+(n+i*(n/perRole))%perRole)
 		}
 		return `{"channels":[` + strings.Join(channels, ",") + "]," + body(id, n)[1:]
 	}

@@ -47,7 +47,6 @@ var measurements = []measurement{
 	{"edge-steady", onNode(steady)},
 	{"edge-storm", onNode(storm)},
 	{"stuck", stuck},
-	{"owners", owners},
 	{"configured", onNode(configured)},
 	{"backlog", backlog},
 	{"weddings", weddings},
@@ -67,12 +66,12 @@ var measurements = []measurement{
 	{"quiet-change", quietChange},
 	{"quiet", quiet},
 	{"kills", kills},
-	{"before", before},
+	{"compare", compare},
 	{"surge", surges},
 }
 
 // slow lists the measurements that take more than ten minutes, need -before or repeat others. They run only if -only names them.
-var slow = []string{"release", "lasting", "backlog", "before", "surge"}
+var slow = []string{"release", "lasting", "backlog", "compare", "surge"}
 
 func measurementNames() string {
 	var names []string
@@ -96,14 +95,14 @@ func main() {
 func run() {
 	var b bench
 	flag.StringVar(&b.binary, "binary", "bin/wedsync", "the wedsync binary to measure")
-	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only before, edge-rooms, planner, quiet, surge, tail and weddings")
+	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only compare, edge-rooms, planner, quiet, tail and weddings")
 	flag.IntVar(&b.rooms, "rooms", 1000, "how many channels to open, for -only edge-rooms")
 	flag.IntVar(&b.weddings, "weddings", 200_000, "how many weddings to store, for -only weddings")
 	flag.Float64Var(&b.size, "size", 1, "a factor for the size of the longer measurements, such as agencies, change, deliveries and season")
 	flag.IntVar(&b.quiet.mb, "quiet-mb", 256, "how many MB of events to store first, for -only quiet")
 	flag.IntVar(&b.quiet.channels, "quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
-	flag.StringVar(&b.surge.cases, "cases", "", "comma-separated cases for -only surge, such as 3/0ms/10x or 1/3x. The parts are the nodes (1, 3), "+
-		"the vendors' latency (0ms, 300ms) and the kind (3x, 10x, kill, before); default: all")
+	flag.StringVar(&b.cases, "cases", "", "comma-separated cases for -only compare, such as instant,burst, or for -only surge, such as 3/0ms/10x or 1/3x. "+
+		"A surge's parts are the nodes (1, 3), the vendors' latency (0ms, 300ms) and the kind (3x, 10x, kill); default: all")
 	flag.StringVar(&b.surge.plots, "plots", "", "a directory for each case's plot, for -only surge")
 	flag.DurationVar(&b.surge.recoverWithin, "recover-within", 3*time.Minute, "how long a backlog may last, for -only surge")
 	only := flag.String("only", "", "comma-separated measurements to run, of "+measurementNames()+"; default: all except "+strings.Join(slow, ", "))

@@ -25,12 +25,12 @@ type bench struct {
 	env    []string // extra environment for nodes: NAME=value
 
 	before   string  // an earlier binary to compare with
+	cases    string  // of -only compare or surge
 	weddings int     // how many weddings to store
 	rooms    int     // how many channels edge-rooms opens
 	size     float64 // the factor for the size and the load; see -size
 	quiet    quietSize
 	surge    surgeOptions
-	noShares bool // binary has no limits per owner
 }
 
 // with returns a bench whose nodes have additional settings, such as "log.syncAlways=false".

@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/internal/surge"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
@@ -27,13 +25,13 @@ const leaderAway = 5 * time.Second
 
 // surgeOptions holds the flags for -only surge.
 type surgeOptions struct {
-	cases, plots  string
+	plots         string
 	recoverWithin time.Duration
 }
 
 // surges runs the chosen cases. Those with the same number of nodes share a cluster, unless one leaves a backlog.
 func surges(b *bench) (rows []row) {
-	cases := chooseSurgeCases(b.surge.cases, b.before != "")
+	cases := chooseSurgeCases(b.cases)
 	if b.surge.plots != "" {
 		must.Do(os.MkdirAll(b.surge.plots, 0o750))
 	}
@@ -46,16 +44,9 @@ func surges(b *bench) (rows []row) {
 				fmt.Fprintf(os.Stderr, "%s: %s\n", r.what, r.got)
 				rows = append(rows, r)
 			}
-			compared := cases[0].kind == kindBefore
 			cases = cases[1:]
-			if compared { // the earlier build starts with new weddings, which cost less than those with a history
-				break
-			}
 		}
 		end()
-	}
-	if b.before == "" && b.surge.cases == "" {
-		rows = append(rows, row{"the comparison with an earlier build", "not measured; it needs -before", ""})
 	}
 	return rows
 }
@@ -92,9 +83,6 @@ func (s *surgeCluster) length(d time.Duration) time.Duration {
 
 func (s *surgeCluster) measure(c surgeCase) []row {
 	s.load.SetLatency(c.latency)
-	if c.kind == kindBefore {
-		return s.besideEarlier(c)
-	}
 	plan := surge.Plan{
 		Capacity: s.load.Capacity(s.Ctx, s.length(capacityLasts)), // for each case, because the machine's speed varies
 		Times:    3, Lasts: s.length(threefoldLasts), RecoverWithin: s.surge.recoverWithin, Settle: 30 * time.Second,
@@ -195,26 +183,4 @@ func (s *surgeCluster) relativeToNow(res *surge.Result) string {
 	}
 	now := s.load.Capacity(s.Ctx, s.length(capacityLasts))
 	return fmt.Sprintf("%.2f of %.0f changes/s", res.Delivered*res.Capacity/now, now)
-}
-
-// besideEarlier measures the capacity and the quiet latency of this build and the earlier one. The builds take turns.
-func (s *surgeCluster) besideEarlier(c surgeCase) []row {
-	defer s.Section()()
-	earlier := s.earlier().startSurgeCluster(c.nodes)
-	earlier.load.SetLatency(c.latency)
-	loads := []*surge.Generator{s.load, earlier.load}
-	order := []int{0, 1, 1, 0, 1, 0, 0, 1} // a steady drift of the machine's speed affects both alike
-	var capacity [2]float64
-	var quiet [2]latency.Samples
-	for _, build := range order {
-		capacity[build] += loads[build].Capacity(s.Ctx, s.length(3*time.Second)) / float64(len(order)/2)
-		s.Sleep(time.Second) // the nodes finish their writes
-	}
-	for _, build := range order {
-		quiet[build] = slices.Concat(quiet[build], loads[build].QuietLatency(s.Ctx, s.length(time.Second)))
-	}
-	return []row{
-		s.compared(c.String()+": capacity, in changes/s", ">= 0.9 times", func(build int) float64 { return capacity[build] }),
-		s.compared("  quiet latency, p50 in ms", "<= 1.1 times", func(build int) float64 { return quiet[build].Milliseconds(50) }),
-	}
 }

@@ -11,7 +11,6 @@ import (
 )
 
 const (
-	kindBefore    = "before"
 	kindThreefold = "3x"
 	kindTenfold   = "10x"
 	kindKill      = "kill"
@@ -43,7 +42,7 @@ func (c surgeCase) matches(filter string) bool {
 // allSurgeCases lists a cluster's lighter cases first, because a node keeps the memory that it has used for a while.
 func allSurgeCases() (all []surgeCase) {
 	for _, nodes := range []int{1, 3} {
-		for _, kind := range []string{kindBefore, kindThreefold, kindTenfold, kindKill} {
+		for _, kind := range []string{kindThreefold, kindTenfold, kindKill} {
 			if kind != kindKill || nodes > 1 {
 				all = append(all, surgeCase{nodes, 300 * time.Millisecond, kind}, surgeCase{nodes, 0, kind})
 			}
@@ -53,15 +52,15 @@ func allSurgeCases() (all []surgeCase) {
 }
 
 // chooseSurgeCases returns the cases that match any of the comma-separated filters, or all cases if there are none.
-func chooseSurgeCases(list string, hasEarlier bool) []surgeCase {
-	all := slices.DeleteFunc(allSurgeCases(), func(c surgeCase) bool { return c.kind == kindBefore && !hasEarlier })
+func chooseSurgeCases(list string) []surgeCase {
+	all := allSurgeCases()
 	if list == "" {
 		return all
 	}
 	filters := strings.Split(list, ",")
 	for _, filter := range filters {
 		if !slices.ContainsFunc(all, func(c surgeCase) bool { return c.matches(filter) }) {
-			must.Failf("-cases has %q, which matches none of %v; the cases named before also need -before", filter, all)
+			must.Failf("-cases has %q, which matches none of %v", filter, all)
 		}
 	}
 	return slices.DeleteFunc(all, func(c surgeCase) bool { return !slices.ContainsFunc(filters, c.matches) })

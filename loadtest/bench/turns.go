@@ -11,6 +11,9 @@ import (
 
 const turns = 5
 
+// unlimited keeps an integration's rate limit out of the results.
+var unlimited = event.Limits{PerSecond: 1_000_000, Burst: 1_000_000}
+
 // side is one setup in a comparison: a server or a cluster, with its own vendor.
 type side struct {
 	targets []target
@@ -32,7 +35,10 @@ func (b *bench) webhookSide(integrations int, nodes ...*node) *side {
 	for i := range integrations {
 		id := "s" + strconv.Itoa(i)
 		in := integration(id, "webhook", id, v.url)
-		in.Category, in.Limits = event.PhotographyCRM, event.Limits{PerSecond: 1_000_000, Burst: 1_000_000}
+		in.Category, in.Limits = event.PhotographyCRM, unlimited
+		if integrations == 1 { // it stands for the product's own backend
+			in.Limits.MaxInFlight = 100
+		}
 		nodes[0].connectWebhook(in, nil)
 	}
 	return sideOf(v, nodes...)
@@ -43,6 +49,15 @@ func (b *bench) withSuppliers(count int) *side {
 	v, n := b.startVendor(), b.start()
 	n.connectAll(v, count)
 	return sideOf(v, n)
+}
+
+// sharedBy returns the bench for a load that comes from the given number of owners. A single owner stands for all
+// of a node's traffic, so it may use all call slots and the whole work queue.
+func (b *bench) sharedBy(owners int) *bench {
+	if owners != 1 {
+		return b
+	}
+	return b.with("owners.callPercent=100", "owners.queuePercent=100")
 }
 
 // one starts a single node with the given number of webhook integrations.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // vendor accepts every signed webhook and records its arrival time. It parses as little HTTP/1.1 as possible, so
@@ -31,8 +32,14 @@ type vendor struct {
 }
 
 func (b *bench) startVendor() *vendor {
+	v := &vendor{taken: newCounter(1), arrived: map[string]time.Time{}, integrations: 1}
+	v.url = b.addHost(v)
+	return v
+}
+
+// addHost serves a vendor on one more port, which a node counts as another host, and returns its URL.
+func (b *bench) addHost(v *vendor) string {
 	listener := must.Get(new(net.ListenConfig).Listen(b.Ctx, "tcp", "127.0.0.1:0"))
-	v := &vendor{url: "http://" + listener.Addr().String(), taken: newCounter(1), arrived: map[string]time.Time{}, integrations: 1}
 	open, hangUp := context.WithCancel(context.WithoutCancel(b.Ctx))
 	var serving sync.WaitGroup
 	serving.Go(func() {
@@ -45,7 +52,7 @@ func (b *bench) startVendor() *vendor {
 		hangUp()
 		serving.Wait()
 	})
-	return v
+	return "http://" + listener.Addr().String()
 }
 
 var (
@@ -65,8 +72,8 @@ func (v *vendor) serve(ctx context.Context, c net.Conn) {
 			return
 		}
 		response := v.answer(m)
-		if delay := time.Duration(v.delay.Load()); delay > 0 {
-			<-time.After(delay)
+		if delay := time.Duration(v.delay.Load()); delay > 0 && nodeproc.Sleep(ctx, delay) != nil {
+			return
 		}
 		if _, err := c.Write(response); err != nil {
 			return

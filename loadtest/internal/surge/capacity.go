@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/history"
-	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 const (
@@ -45,18 +43,6 @@ func (g *Generator) Capacity(ctx context.Context, length time.Duration) (rate fl
 		})
 	}))
 	return rate
-}
-
-// QuietLatency publishes one change at a time for the given time, and returns how long each took to reach its whole team.
-func (g *Generator) QuietLatency(ctx context.Context, length time.Duration) (took latency.Samples) {
-	const pause = 30 * time.Millisecond // lets the nodes finish the previous change
-	for end := time.Now().Add(length); len(took) == 0 || time.Now().Before(end); {
-		must.Do(nodeproc.Sleep(ctx, pause))
-		begun := time.Now()
-		g.deliver(ctx, &g.distant)
-		took = append(took, time.Since(begun))
-	}
-	return took
 }
 
 // deliver publishes a change, repeats it while the nodes are overloaded, and waits until its whole team has it.
