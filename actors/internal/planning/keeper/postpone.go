@@ -40,17 +40,26 @@ func (k *Keeper) postponeVisit() bool {
 		k.change.postponed = time.Now()
 	}
 	recent := time.Since(k.change.at) < postponeFor && time.Since(k.change.postponed) < postponeFor
-	if recent && k.delivering() && !k.hasMessages() {
+	if recent && (k.delivering() || k.next != nil) && !k.hasMessages() {
 		return true
 	}
 	k.change.postponed = time.Time{}
 	return false
 }
 
-// delivering reports whether the results of any deliveries have yet to be stored.
+// mayVisitNow reports whether a postponed visit may share the write of a change's last results. Questions are recorded only by a
+// visit of their own.
+func (k *Keeper) mayVisitNow() bool {
+	if _, editing := k.edits.Load(k.id); editing || k.w.Planned || k.delivering() {
+		return false
+	}
+	return k.w.Due.Equal(time.Unix(1, 0)) && k.Suppressions.Loaded()
+}
+
+// delivering reports whether any deliveries have yet to be routed or to finish.
 func (k *Keeper) delivering() bool {
 	pending := func(r *tracking.Recipient) bool { return len(r.Pending) > 0 }
-	return k.change.unrouted || k.next != nil || slices.ContainsFunc(k.w.Recipients, pending)
+	return k.change.unrouted || slices.ContainsFunc(k.w.Recipients, pending)
 }
 
 // hasMessages reports whether any notice must be sent rather than only recorded.

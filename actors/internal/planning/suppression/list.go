@@ -41,6 +41,9 @@ func (l *List) Follow(ctx context.Context) error {
 // Await returns when the list has been loaded.
 func (l *List) Await(ctx context.Context) error { return waits.Await(ctx, l.ready) }
 
+// Loaded reports whether Await would return immediately.
+func (l *List) Loaded() bool { return waits.IsClosed(l.ready) }
+
 // Changed returns a channel that is closed when the list next changes.
 func (l *List) Changed() <-chan struct{} {
 	l.mu.RLock()

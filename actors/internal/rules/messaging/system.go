@@ -45,6 +45,14 @@ func (ms *Messenger) updateSystems(roles []*team.Participant, systems []tracking
 	return again || waits && ms.Filter.Keeps(roles...)
 }
 
+// lackNothing reports whether a person has systems, and every fact has been routed to each. One that keeps a record is always
+// compared in full.
+func (ms *Messenger) lackNothing(roles []*team.Participant, systems []tracking.Method) bool {
+	return len(systems) > 0 && !slices.ContainsFunc(systems, func(m tracking.Method) bool {
+		return m.Destination != "" || len(ms.differences(roles, ms.Recipients.RecipientAt(roles, m), ms.scopeOf(roles, m))) > 0
+	})
+}
+
 // systemLags reports whether an update is due at a system.
 func (ms *Messenger) systemLags(r *tracking.Recipient) bool {
 	p, how := ms.Team.ParticipantOf(r.Owner), onlyImplied

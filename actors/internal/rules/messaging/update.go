@@ -70,6 +70,9 @@ func (ms *Messenger) updatePerson(dir reach.Directory, roles []*team.Participant
 		again = ms.writeTo(ms.Snapshot.Brief(team.KeyOf(roles)), recipients, methods, now)
 	}
 	systems := collect.Filter(methods, func(m tracking.Method) bool { return m.Kind == tracking.KindSystem && m.Unreachable == "" })
+	if len(recipients) == 0 && ms.lackNothing(roles, systems) {
+		return false
+	}
 	unreached := func(r *tracking.Recipient) bool {
 		return len(r.Pending) > 0 || r.DeliveredAt.Before(ms.Snapshot.Changed)
 	}
