@@ -44,7 +44,7 @@ type Window struct {
 	fullAt, loadedAt time.Time
 }
 
-// NewRouting returns the window for a node's events. Its unit is a delivery, which counts until it waits only for its vendor, a pause or a call slot.
+// NewRouting returns the window for a node's events. Its unit is a delivery, which counts until it waits only for its vendor, a pause or its own limit.
 // The period is shorter than a wedding waits for the results of a change, so that they still share one write.
 func NewRouting() *Window { return newWindow(300*time.Millisecond, 192) }
 
