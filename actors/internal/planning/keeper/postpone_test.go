@@ -1,9 +1,11 @@
 package keeper_test
 
 import (
+	"sync"
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -62,5 +64,25 @@ func TestVisitAfterASaveRespectsAnotherWriter(t *testing.T) {
 	o.must(o.Index.Await(t.Context()))
 	if e := o.Index.At("k7"); !result.NotFound || e != nil {
 		t.Errorf("after an erasure, the visit returned %+v and left the entry %+v", result, e)
+	}
+}
+
+func TestVisitSharesTheWriteOfTheLastResult(t *testing.T) {
+	t.Parallel()
+	o := newOldWedding(t)
+	var following sync.WaitGroup
+	t.Cleanup(following.Wait)
+	following.Go(func() { _ = o.Suppressions.Follow(t.Context()) }) // it fails only when the test ends
+	o.must(o.Suppressions.Await(t.Context()))
+	k, change := o.NewKeeper("k7", 1), o.publish("Portraits", "ana")[0]
+	systems := []tracking.Address{{Integration: "crm"}, {Integration: "hub"}}
+	o.process(k, &keeper.Apply{Statement: change, Dues: []keeper.Due{{To: systems}}})
+	for i, wantDue := range []bool{true, false} {
+		delivered := messaging.Report{Step: messaging.StepDelivered, To: systems[i : i+1], Content: change.Content("k7"), Defer: true}
+		o.process(k, &keeper.Report{Report: delivered})
+		o.process(k, &keeper.Checkpoint{})
+		if o.isDue() != wantDue {
+			t.Errorf("after %d of 2 results, due is %t", i+1, !wantDue)
+		}
 	}
 }
