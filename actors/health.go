@@ -59,6 +59,14 @@ func (s *System) ResetBreaker(ctx context.Context, id string) error {
 	return err
 }
 
+// ErrCannotGiveUp is wrapped by an error of [System.GiveUp] that names the obstacle.
+var ErrCannotGiveUp = integration.ErrCannotGiveUp
+
+// GiveUp makes one of an integration's pending deliveries a dead letter, so that the later ones can be sent.
+func (s *System) GiveUp(ctx context.Context, id, delivery string) error {
+	return s.integrations.GiveUp(ctx, id, delivery)
+}
+
 // Reinstate resumes a suspended integration.
 func (s *System) Reinstate(ctx context.Context, id string) error {
 	return s.integrations.Do(ctx, id, integration.Reinstate{})

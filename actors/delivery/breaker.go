@@ -144,6 +144,9 @@ func (b *Breaker) Ask(now time.Time) {
 	b.open(now)
 }
 
+// Hurry makes the next probe of an open breaker due immediately. The delay keeps growing.
+func (b *Breaker) Hurry(now time.Time) { b.next = now }
+
 // Cancel reports that an allowed probe was not sent. The breaker opens again, with a probe due immediately.
 // Cancel does nothing unless the breaker is half-open.
 func (b *Breaker) Cancel() {

@@ -18,7 +18,7 @@ import (
 // are served by class. Within a class they are served round-robin, but those that begin with a heavy item go last. A lane has
 // the highest class of its items. No lane starves.
 //
-// All operations except All, Expire, Lane, Overtake and Release take at most O(log n) time for n paused lanes. An empty
+// All operations except All, Expire, Lane, Overtake, Remove and Release take at most O(log n) time for n paused lanes. An empty
 // lane uses no memory.
 //
 // The zero Lanes is empty and ready for use. It is not safe for concurrent use.
@@ -230,6 +230,33 @@ func (l *Lanes[T]) Overtake(key string, may func(head, item *T) bool) bool {
 		}
 		one.next, ln.head = ln.head, one
 		l.Pause(key, time.Time{})
+		return true
+	}
+	return false
+}
+
+// Remove removes the first item behind the head of the lane of key for which is returns true, and reports whether there was one.
+// It takes time linear in the length of the lane.
+func (l *Lanes[T]) Remove(key string, is func(*T) bool) bool {
+	ln := l.lanes[key]
+	if ln == nil {
+		return false
+	}
+	for before := ln.head; before.next != nil; before = before.next {
+		one := before.next
+		if !is(&one.item) {
+			continue
+		}
+		before.next = one.next
+		if ln.tail == one {
+			ln.tail = before
+		}
+		*ln.classes.Of(one.class)--
+		ln.items--
+		l.items--
+		if ln.index >= 0 {
+			l.pausedItems--
+		}
 		return true
 	}
 	return false

@@ -340,3 +340,21 @@ func BenchmarkLanes(b *testing.B) {
 		}
 	})
 }
+
+func TestRemoveLeavesTheHeadAndTheOrder(t *testing.T) {
+	t.Parallel()
+	var l delivery.Lanes[int]
+	for i := range 4 {
+		l.Push("a", i)
+	}
+	l.Pause("a", t0.Add(time.Minute))
+	for _, item := range []int{0, 1, 3} {
+		if got := l.Remove("a", func(i *int) bool { return *i == item }); got != (item > 0) {
+			t.Errorf("removing item %d returned %t", item, got)
+		}
+	}
+	l.Push("a", 4)
+	if got := slices.Collect(l.Lane("a")); !slices.Equal(got, []int{0, 2, 4}) || l.Len() != 3 || l.Paused() != 3 {
+		t.Errorf("the lane has %v, with %d items and %d paused; want [0 2 4]", got, l.Len(), l.Paused())
+	}
+}

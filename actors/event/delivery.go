@@ -131,6 +131,7 @@ const (
 const (
 	ReasonExhausted     = "attempts_exhausted" // the first attempt and all retries failed while the vendor was up
 	ReasonExpired       = "park_limit"         // pending for longer than the integration's parkLimit
+	ReasonGivenUp       = "given_up"           // an admin gave the pending delivery up
 	ReasonEncode        = "encode_failed"      // the adapter could not encode the event for the vendor
 	ReasonExpression    = "expression_failed"  // a mapping expression failed for the event
 	ReasonPanic         = "adapter_panic"      // the adapter panicked

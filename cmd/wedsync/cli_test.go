@@ -189,6 +189,7 @@ func TestCommandsReportAnUnreachableNode(t *testing.T) {
 		{"log", "backup", "--to", filepath.Join(t.TempDir(), "backup")},
 		{"deliveries"},
 		{"deliveries", "show", "a"},
+		{"deliveries", "give-up", "a"},
 	} {
 		got := wedsync(t, append(args, "--addr", addr, "--data", t.TempDir())...)
 		if got.code != exitFailed || strings.Count(got.errors, "\n") != 1 ||

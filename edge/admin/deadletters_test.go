@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -120,6 +122,31 @@ func TestOneDeadLetterIsReplayedOrDiscarded(t *testing.T) {
 		}
 	}
 	if got := n.audited(); !strings.Contains(got, "dead.replay ok, dead.discard ok, dead.replay dead_letter_unknown") {
+		t.Errorf("audited: %s", got)
+	}
+}
+
+func TestGiveUpPendingDelivery(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.connect(t, "a", nil)
+	n.mapTo(t, "a")
+	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable, RetryAfter: event.Duration(10 * time.Minute)})
+	n.happen(t, "c:1", `{"coupleId":"c1"}`)
+	b := n.signedIn(t, adminKey)
+	button := regexp.MustCompile(`/admin/delivery/\w+/give-up`)
+	path := testkit.Eventually(t, "the button", func() (string, bool) {
+		path := button.FindString(b.get("/admin/deliveries?outcome=waiting").body)
+		return path, path != ""
+	})
+	testkit.EventuallyEqual(t, "the attempt to end", http.StatusOK, func() int { return b.post(path, url.Values{}, htmx()...).status })
+	if reason := n.dead(t, 1)[0].Letter.Reason; reason != event.ReasonGivenUp {
+		t.Errorf("the dead letter's reason is %s", reason)
+	}
+	if got := b.post(path, url.Values{}, htmx()...); got.status != http.StatusNotFound && got.status != http.StatusConflict {
+		t.Errorf("a second click: %d %s", got.status, got.body)
+	}
+	if got := n.audited(); !strings.Contains(got, "delivery.give_up ok") {
 		t.Errorf("audited: %s", got)
 	}
 }

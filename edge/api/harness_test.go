@@ -160,6 +160,11 @@ func (e *engine) tell(what, id string) error {
 
 func (e *engine) ResetBreaker(_ context.Context, id string) error { return e.tell("reset", id) }
 func (e *engine) Reinstate(_ context.Context, id string) error    { return e.tell("reinstate", id) }
+
+func (e *engine) GiveUp(_ context.Context, id, delivery string) error {
+	return e.tell("give up", id+" "+delivery)
+}
+
 func (e *engine) Erase(_ context.Context, what actors.Erase) (removed, left journal.Erased, err error) {
 	all := journal.Erased{Events: 3, Deliveries: 2, DeadLetters: 1, Clients: 4}
 	if what.Records {

@@ -217,6 +217,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"incidents":        {path: "/api/incidents"}, // likewise
 		"event-progress":   {path: "/api/events/%s", alpha: "alpha", nothing: "gamma"},
 		"get-delivery":     {path: "/api/deliveries/%s", alpha: "dlv_alpha", nothing: "dlv_gamma"},
+		"give-up-delivery": {path: "/api/deliveries/%s/give-up", alpha: "dlv_alpha", nothing: "dlv_gamma", own: 202},
 		"summary":          {path: "/api/summary"},
 		"find-audit":       {path: "/api/audit"},
 
@@ -284,6 +285,10 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 	}
 	into[integration](t, n.do(t, "PUT", "/api/integrations/everybodys", `{"vendor":"slack","settings":{"channel":"#everybody"}}`))
 	into[event.Mapping](t, n.do(t, "PUT", "/api/mappings/everybodys", `{"pattern":"supplier:dashboard:beta","targets":[{"integration":"alpha-crm"},{"category":"slack-notifications"}]}`))
+	old := time.Now().Add(-time.Minute)
+	must(t, n.journal.Enqueue(t.Context(), &event.Delivery{
+		V: event.Version, ID: "dlv_alpha", Integration: "alpha-crm", Channel: "supplier:dashboard:alpha", AcceptedAt: old, RoutedAt: old, Body: json.RawMessage(`{}`),
+	}))
 	n.numbers.attempts = []analytics.AttemptRow{{DeliveryID: "dlv_alpha", Integration: "alpha-crm"}}
 	return n, keys, 1, key
 }

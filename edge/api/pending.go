@@ -2,6 +2,8 @@ package api
 
 import (
 	"context"
+	"errors"
+	"net/http"
 	"slices"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // WaitingSought is the filter for [Local.FindWaiting]. Empty fields match everything.
@@ -57,6 +60,29 @@ func (a *API) routeWaiting(r router) {
 	handle(r, "find-waiting", "GET /api/deliveries/waiting", a.findWaiting, needs(access.DeliveriesRead),
 		"Search pending deliveries, oldest first",
 		details("Searches the 10,000 oldest pending deliveries, and omits those pending for less than a second. The data may be a few seconds old."))
+	handle(r, "give-up-delivery", "POST /api/deliveries/{id}/give-up", a.giveUp, needs(access.DeadReplay),
+		"Make a pending delivery a dead letter", responds(http.StatusAccepted),
+		details("The deliveries behind it are then sent. The dead letter has the reason given_up, and can be replayed."))
+}
+
+func (a *API) giveUp(ctx context.Context, in *deliveryInput) (_ *struct{}, err error) {
+	var owner map[string]string
+	defer func() { a.audit(ctx, owner, "delivery.give_up", in.ID, "", err) }()
+	all, err := a.cfg.Incidents.Pending(ctx)
+	if err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(all, func(p incidents.Pending) bool { return p.ID == in.ID })
+	if at < 0 || !a.sees(callerOf(ctx), all[at].Integration, all[at].Channel) {
+		return nil, problem.New(problem.DeliveryUnknown, "delivery %.80q is not among the pending deliveries; it may have finished, or be only seconds old", in.ID)
+	}
+	integration := all[at].Integration
+	owner = a.ownerOf(ctx, integration)
+	err = a.cfg.Engine.GiveUp(ctx, integration, in.ID)
+	if errors.Is(err, actors.ErrCannotGiveUp) {
+		return nil, problem.New(problem.GiveUpImpossible, "%v", err)
+	}
+	return nil, notFoundAsProblem(err, integration)
 }
 
 func (a *API) findWaiting(ctx context.Context, in *WaitingSought) (*body[page[waitingDelivery]], error) {
@@ -166,6 +192,11 @@ type Waits = waitingDelivery
 // FindWaiting returns a page of pending deliveries and the cursor of the next page (find-waiting).
 func (l Local) FindWaiting(ctx context.Context, what WaitingSought) ([]Waits, string, error) {
 	return paged(call(ctx, l, "find-waiting", l.api.findWaiting, &what))
+}
+
+// GiveUp makes a pending delivery a dead letter (give-up-delivery).
+func (l Local) GiveUp(ctx context.Context, id string) error {
+	return errOf(call(ctx, l, "give-up-delivery", l.api.giveUp, &deliveryInput{id}))
 }
 
 // HoldsOf returns, by address, why a wedding's oldest pending delivery waits (get-wedding). An address without a To stands for all of

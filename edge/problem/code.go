@@ -115,6 +115,7 @@ const (
 	EngineUnavailable  = "engine_unavailable"
 	PreconditionFailed = "precondition_failed"
 	DeliveryUnknown    = "delivery_unknown"
+	GiveUpImpossible   = "give_up_impossible"
 	NoProfiles         = "vendor_takes_no_profiles"
 	SyncUnknown        = "sync_unknown"
 	SyncReused         = "sync_reused"
@@ -285,6 +286,7 @@ var table = map[string]Kind{
 	EngineUnavailable:  {Status: 503, Title: "The delivery engine is unavailable"},
 	PreconditionFailed: {Status: 412, Title: "The resource is not at the expected revision"},
 	DeliveryUnknown:    {Status: 404, Title: "Delivery not found"},
+	GiveUpImpossible:   {Status: 409, Title: "The delivery cannot be given up now"},
 	NoProfiles:         {Status: 409, Title: "The vendor does not support client profiles"},
 	SyncUnknown:        {Status: 404, Title: "Sync not found"},
 	SyncReused:         {Status: 422, Title: "The sync already has a different profile for this client"},

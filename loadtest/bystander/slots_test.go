@@ -14,7 +14,7 @@ func (s *stage) hangingCalls(ids []string, count int) trouble {
 	s.burst(s.stranger, ids, notes{count: count})
 	isIdle := func(id string) bool {
 		h := s.health(id)
-		return h.InFlight == 0 || h.InLine() < uint64(count)
+		return h.InFlight == 0 || h.InLine()+uint64(h.InFlight) < uint64(count)
 	}
 	return trouble{active: func() bool { return !slices.ContainsFunc(ids, isIdle) }}
 }

@@ -41,7 +41,7 @@
 //     standby meanwhile: it appends to the queue, and reads and sends nothing.
 //
 // A refused message to a person may leave its lane; see [StepAside]. Other refused tasks end when a later one is delivered;
-// see trial.go.
+// see trial.go. A probe for another wedding may pass a head that keeps failing; see [Yield].
 //
 // The rules rely on leases in one respect: a call or a write that a node starts under a valid lease must
 // take effect before the next leaseholder starts, or never.

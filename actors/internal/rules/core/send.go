@@ -204,6 +204,21 @@ func (in *Inbox) Expire(gone func(*Task) bool) (ending []*Task) {
 	return ending
 }
 
+// Abandon removes one task from its lane, and reports whether that needs a Finish, in the state Ending. It does nothing during an attempt
+// of the task, or if the task would be acknowledged out of turn. A Step must follow.
+func (in *Inbox) Abandon(t *Task) bool {
+	if t.state != Waiting {
+		return false
+	}
+	if !t.volatile && in.lanes.Remove(t.lane, func(other **Task) bool { return *other == t }) {
+		t.expired = true
+		t.state = Ending
+		in.finished = append(in.finished, t) // not to the history, where the tasks before it would count as duplicates
+		return true
+	}
+	return len(in.Expire(func(head *Task) bool { return head == t })) > 0
+}
+
 func (m Postpone) apply(in *Inbox) {
 	t := m.Task
 	t.state = Waiting

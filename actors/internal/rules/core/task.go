@@ -33,6 +33,7 @@ type Task struct {
 	Written   []byte                // the body of the last attempt, if each attempt writes its own
 	Carrier   *event.DeliveryRecord // the delivered message that has included this delivery, if any
 	Pausing   bool                  // the vendor's response to this delivery has paused the integration
+	Passed    bool                  // it kept failing with a server error, and another delivery has arrived since
 	Asking    bool                  // its attempt waits for its wedding
 	Unwritten bool                  // its message could not be written at the last try
 

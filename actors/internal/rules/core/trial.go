@@ -13,6 +13,7 @@ import (
 // trial is a task's part in a trial.
 type trial struct {
 	yields  bool  // the task is the head, and a later task may be tried before its next retry
+	probing bool  // that task is a probe; see Yield
 	hurried bool  // its next retry has been brought forward for a later task
 	head    *Task // set if the task was last taken from behind this head
 }
@@ -25,7 +26,12 @@ func (t *Task) Hurried() bool { return t.trial.hurried }
 
 type (
 	// Yield is the input that allows one trial. It must follow the Postpone of a lane's head that has just been refused.
-	Yield struct{ Task *Task }
+	Yield struct {
+		Task *Task
+		// Probe means that the trial only finds out whether the vendor is up. It is made with the first task that is not about the
+		// head's wedding, and the tasks before that stay in the lane.
+		Probe bool
+	}
 	// RequestTrial is the input that hurries a refused head if a task behind it has not been refused yet. The head goes first,
 	// because the cause of its refusal may be gone. It has one effect for each Yield, and none until both tasks are in the queue.
 	RequestTrial struct {
@@ -36,7 +42,7 @@ type (
 )
 
 func (m Yield) apply(in *Inbox) {
-	m.Task.trial = trial{yields: true}
+	m.Task.trial = trial{yields: true, probing: m.Probe}
 	in.lanes.Pause(m.Task.lane, time.Time{})
 }
 
@@ -62,7 +68,7 @@ func (in *Inbox) candidate(head *Task) (next *Task) {
 	var seen laneOffsets
 	seen.isRepeat(head)
 	for _, t := range in.Behind(head) {
-		if seen.isRepeat(t) {
+		if seen.isRepeat(t) || head.trial.probing && sameWedding(head, t) {
 			continue
 		}
 		if !t.Retry.Refusal.Permanent {
@@ -73,6 +79,10 @@ func (in *Inbox) candidate(head *Task) (next *Task) {
 		}
 	}
 	return next
+}
+
+func sameWedding(a, b *Task) bool {
+	return a.Delivery.WeddingID != "" && a.Delivery.WeddingID == b.Delivery.WeddingID
 }
 
 // isRepeat must be called with the tasks of a lane in order. It reports whether a task's event was offered again after a crash. Such
@@ -126,7 +136,7 @@ func (in *Inbox) withdraw(t *Task) {
 // Pass must precede the Finish of a delivered task. If that was on trial, it removes the tasks before it from their lane. Those for
 // which stepsAside returns true get a lane of their own, as with [StepAside]. It returns the others, in the state Ending.
 func (in *Inbox) Pass(t *Task, stepsAside func(*Task) bool) (ending []*Task) {
-	if !t.OnTrial() {
+	if !t.OnTrial() || t.trial.head.trial.probing {
 		return nil
 	}
 	passed := map[*Task]bool{}

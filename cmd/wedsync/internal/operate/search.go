@@ -2,6 +2,8 @@ package operate
 
 import (
 	"context"
+	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -65,6 +67,22 @@ type DeliveriesCmd struct {
 	Show deliveriesShowCmd `cmd:"" help:"Show a delivery with its attempts and receipts."`
 
 	Event deliveriesEventCmd `cmd:"" help:"Show the status of each delivery of an event."`
+
+	GiveUp deliveriesGiveUpCmd `cmd:"" help:"Make a pending delivery a dead letter, so that later ones are sent."`
+}
+
+type deliveriesGiveUpCmd struct {
+	cli.NodeFlags
+	ID string `arg:"" help:"Delivery ID, as shown by \"wedsync deliveries event\"."`
+}
+
+func (c deliveriesGiveUpCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
+	resp, err := node.API.Do(ctx, http.MethodPost, "/api/deliveries/"+url.PathEscape(c.ID)+"/give-up", nil, nil)
+	if err != nil {
+		return node.Explain(err)
+	}
+	_ = resp.Body.Close() // it is empty
+	return p.Result(map[string]string{"id": c.ID}, "%s: given up; \"wedsync dead\" lists it for a replay", c.ID)
 }
 
 type deliveriesEventCmd struct {

@@ -109,6 +109,7 @@ type deliveriesView struct {
 	inLine   uint64            // pending deliveries that match the filter
 	affected []affectedWedding // set only if the list is not filtered by wedding
 
+	mayGiveUp               bool
 	inLineMore              bool          // inLine is a lower bound
 	unreachable             []wedding.Row // people of the searched wedding who have no working address
 	coupleName, weddingPage string        // of that wedding
@@ -154,7 +155,7 @@ func (x *deliveriesView) findAffected(v *site.Visit, all []api.Waits) {
 }
 
 func (h *Handler) deliveries(v *site.Visit) (site.Screen, error) {
-	x := deliveriesView{names: v.Titles(), couple: v.Couple}
+	x := deliveriesView{names: v.Titles(), couple: v.Couple, mayGiveUp: v.May(access.DeadReplay)}
 	for _, m := range v.FleetMembers() {
 		x.inLine += m.Health.InLine() + m.Health.Held
 	}

@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/a-h/templ"
+
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
@@ -52,6 +54,10 @@ func (h *Handler) delivery(v *site.Visit) (site.Screen, error) {
 		d.sent = sentRequest(v, &d.first)
 	}
 	return site.Screen{Title: d.first.EventType, Body: deliveryBody(v, &d)}, nil
+}
+
+func giveUp(v *site.Visit) (templ.Component, error) {
+	return site.Done("Given up. You can replay it from the failed deliveries."), v.GiveUp(v.Context(), v.PathValue("id"))
 }
 
 // personal reports whether the delivery is a message to a person. Such a message cannot be rebuilt from its event.

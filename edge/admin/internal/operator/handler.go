@@ -20,6 +20,7 @@ func (h *Handler) Route(s *site.Router) {
 	s.Page(site.Page{Path: site.DeliveriesPath, Name: "Deliveries", Icon: "send", Group: site.IntegrationsGroup, Scope: access.DeliveriesRead, Show: h.deliveries})
 	h.routeDead(s)
 	s.Page(site.Page{Path: "/admin/delivery/{id}", Under: site.DeliveriesPath, Scope: access.DeliveriesRead, Show: h.delivery})
+	s.Act("/admin/delivery/{id}/give-up", giveUp)
 	h.routeIntegration(s)
 	h.routeSettings(s)
 	h.routeConnect(s)

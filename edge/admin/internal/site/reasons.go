@@ -96,6 +96,7 @@ func ReasonWords(reason string) string {
 		event.ReasonMisconfigured:   "The settings are incomplete. The integration's page shows what is missing.",
 		event.ReasonExhausted:       "Every attempt failed, although the vendor was up.",
 		event.ReasonExpired:         "The delivery exceeded the integration's maximum wait, because the vendor was down or the integration was paused.",
+		event.ReasonGivenUp:         "The delivery was given up by hand while it was pending.",
 		event.ReasonEncode:          "The event could not be converted to the vendor's format, because a field is missing or has the wrong type.",
 		event.ReasonExpression:      "An expression in the mapping failed for this event. Fix the mapping, then replay the delivery.",
 		event.ReasonPanic:           "The adapter crashed on this event. This is a bug in wedsync; please report it.",

@@ -10,6 +10,7 @@
 //	message.go   has the composer write a message to a person instead
 //	attempt.go   calls the vendor in a worker
 //	verdict.go   finishes, retries or dead-letters the delivery
+//	suspect.go   tells a delivery that always fails from an outage
 //	refusal.go   retries a message that a shared account's vendor has refused
 //	throttle.go  applies a vendor's rate limit to one recipient, or to all
 //
@@ -38,7 +39,7 @@
 // The shard sends:
 //
 //	core.InboxInput  offered deliveries (core.Offer), or a notice of entries in the work queue (core.Queued, core.Look)
-//	Command          GetHealth, GetPending, ResetBreaker, Reinstate or ReadQueue, from any node
+//	Command          GetHealth, GetPending, GiveUp, ResetBreaker, Reinstate or ReadQueue, from any node
 //	Survey           a request for the health, from this node
 //	Reload           the configuration has changed
 //	tree.Resume      the lease is valid again, or the handover has begun

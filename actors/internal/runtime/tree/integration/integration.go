@@ -76,6 +76,8 @@ type integration struct {
 	nextExpiry time.Time
 
 	breaker        delivery.Breaker
+	suspect        suspect
+	flakyUntil     time.Time // see flakyFor
 	blockage       blockage
 	diagnosing     int // failed calls that wait for the check of their host
 	limiter        delivery.Limiter
@@ -171,6 +173,8 @@ func (in *integration) command(m Command, sender *actor.PID) {
 		}
 	case GetPending:
 		in.onceReady(func() { in.Runtime.Send(sender, in.pendingStatus(m.Deliveries)) })
+	case GiveUp:
+		in.onceReady(func() { in.Runtime.Send(sender, in.abandon(m.Delivery)) })
 	case ResetBreaker:
 		in.onceReady(func() {
 			in.askAgain()

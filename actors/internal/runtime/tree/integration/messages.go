@@ -14,6 +14,9 @@ type (
 	// GetPending asks when deliveries will next be attempted. The reply is a status.Pending for those that are in memory.
 	GetPending struct{ Deliveries []string }
 
+	// GiveUp dead-letters a pending delivery. The reply is a giveUpResult.
+	GiveUp struct{ Delivery string }
+
 	// ResetBreaker closes the circuit breaker, so that the pending deliveries are retried immediately.
 	ResetBreaker struct{}
 

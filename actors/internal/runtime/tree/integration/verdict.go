@@ -80,6 +80,11 @@ func (in *integration) followVerdict(now time.Time, c call, a *exchange.Result) 
 	if v.Throttled {
 		in.throttle(now, d, v.RetryAfter)
 	}
+	if in.failsAlone(t, a) {
+		in.retryPassed(now, t, v)
+		return
+	}
+	in.updateSuspect(now, t, a)
 	if v.Kind == adapter.KindPause && t.Pausing && in.breaker.State() == delivery.Closed {
 		v.Kind = adapter.KindRetry
 		v.Fault = true // other deliveries have succeeded since, so this one is at fault
@@ -164,6 +169,11 @@ func (in *integration) retry(now time.Time, t *core.Task, v adapter.Verdict) {
 	jitter := rand.Float64()
 	if v.Instead != nil { // the replacement has failed, but the original may work later
 		setBody(t, v.Instead, "")
+	}
+	othersWait := in.inbox.Len() > 1 && in.breaker.State() == delivery.Open
+	if othersWait && in.isSuspect(t, now) && v.RetryAfter == 0 {
+		in.probeWithAnother(now, t)
+		return
 	}
 	if in.breaker.State() != delivery.Closed { // attempts during an outage are free
 		in.retryAt(t, now.Add(v.RetryAfter))

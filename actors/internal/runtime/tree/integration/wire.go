@@ -14,17 +14,19 @@ type wireCommand struct {
 	Integration string   `json:"integration"`
 	Do          string   `json:"do"`
 	Deliveries  []string `json:"deliveries,omitempty"`
+	Delivery    string   `json:"delivery,omitempty"`
 }
 
 func (GetHealth) wire() wireCommand    { return wireCommand{Do: "health"} }
 func (c GetPending) wire() wireCommand { return wireCommand{Do: "awaited", Deliveries: c.Deliveries} }
+func (c GiveUp) wire() wireCommand     { return wireCommand{Do: "give-up", Delivery: c.Delivery} }
 func (ResetBreaker) wire() wireCommand { return wireCommand{Do: "reset-breaker"} }
 func (Reinstate) wire() wireCommand    { return wireCommand{Do: "reinstate"} }
 func (ReadQueue) wire() wireCommand    { return wireCommand{Do: "queue-ahead"} }
 
 // command returns the Command, or peers.ErrUnsupported if only a later release knows it.
 func (w wireCommand) command() (Command, error) {
-	for _, c := range []Command{GetHealth{}, GetPending{w.Deliveries}, ResetBreaker{}, Reinstate{}, ReadQueue{}} {
+	for _, c := range []Command{GetHealth{}, GetPending{w.Deliveries}, GiveUp{w.Delivery}, ResetBreaker{}, Reinstate{}, ReadQueue{}} {
 		if c.wire().Do == w.Do {
 			return c, nil
 		}

@@ -15,6 +15,7 @@ func TestWireFormatOfCommands(t *testing.T) {
 	for text, command := range map[string]Command{
 		`{"integration":"crm","do":"health"}`:                     GetHealth{},
 		`{"integration":"crm","do":"awaited","deliveries":["a"]}`: GetPending{Deliveries: []string{"a"}},
+		`{"integration":"crm","do":"give-up","delivery":"a"}`:     GiveUp{Delivery: "a"},
 		`{"integration":"crm","do":"reset-breaker"}`:              ResetBreaker{},
 		`{"integration":"crm","do":"reinstate"}`:                  Reinstate{},
 		`{"integration":"crm","do":"queue-ahead"}`:                ReadQueue{},
