@@ -25,6 +25,9 @@ func (s *Service) Statement(ev *event.Event) *facts.Statement {
 	if len(ids) == 0 || len(names) == 0 {
 		return nil
 	}
+	if owner == nil && vars[event.SharedVar] == "" {
+		owner = s.participantOn(ev.Channel, names[0])
+	}
 	st := &facts.Statement{IDs: ids, Names: names, Source: ev.Source, Author: ev.Author, ChannelOwner: owner}
 	if !s.attribute(st, ev, vars) {
 		return nil
@@ -40,6 +43,22 @@ func (s *Service) Statement(ev *event.Event) *facts.Statement {
 		st.Source = "api"
 	}
 	return parsed.read(st, ev, s.factOwners(agency))
+}
+
+// participantOn returns the owner of a channel such as supplier:jobs:42, if just one of its [event.OwnerSegments] is the ID of
+// one of a wedding's suppliers. Otherwise it returns nil.
+func (s *Service) participantOn(channel string, name event.WeddingName) map[string]string {
+	if !strings.HasPrefix(channel, "supplier:") {
+		return nil
+	}
+	e := s.Index.Lookup(name.String())
+	ids := slices.DeleteFunc(event.OwnerSegments(strings.Split(channel, ":")), func(id string) bool {
+		return e == nil || !e.HasHad(facts.Owner{facts.SupplierVar: id})
+	})
+	if len(ids) != 1 {
+		return nil
+	}
+	return map[string]string{facts.SupplierVar: ids[0]}
 }
 
 // attribute completes the source and the author of a statement. It returns false if the event must not state anything.
