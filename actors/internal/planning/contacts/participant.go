@@ -25,7 +25,8 @@ var errShared = refusef("this supplier may also work for other agencies, so only
 // reachable at email and mobile, which may be empty.
 //
 // Each replaces the contact's first address of its kind, unless the owner has verified that one or an admin manages
-// it. An address that repeats the last one given here does not undo a correction.
+// it. An address that repeats the last one given here does not undo a correction. New addresses are refused if they seem to be
+// another person's.
 func (s *Service) Join(ctx context.Context, by Editor, id string, p team.Participant, email, mobile string) error {
 	if email != "" || mobile != "" { // joinAt may have been interrupted after turning it off
 		p.Notify = cmp.Or(p.Notify, new(true))
@@ -79,6 +80,9 @@ func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p 
 			return nil
 		}, slices.Clone(channels))
 		if err != nil {
+			return err
+		}
+		if err := tx.checkSamePerson(ctx, w, &joined, given); err != nil {
 			return err
 		}
 		tx.apply(plan)
