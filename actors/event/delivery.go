@@ -25,7 +25,8 @@ type Delivery struct {
 	Vendor        string            `json:"vendor"`
 	Category      Category          `json:"category"`
 	WeddingID     string            `json:"weddingId,omitempty"`
-	Agency        string            `json:"agency,omitempty"` // of the wedding
+	RecordKey     string            `json:"recordKey,omitempty"` // of the wedding, which may be gone when a system is written; if empty, WeddingID
+	Agency        string            `json:"agency,omitempty"`    // of the wedding
 	CorrelationID string            `json:"correlationId,omitempty"`
 	TraceParent   string            `json:"traceparent,omitempty"`
 	Recipient     string            `json:"recipient,omitempty"`     // recipient named by the mapping; if empty, the integration's settings decide

@@ -56,7 +56,7 @@ func (w *Wedding) closeJobs(dir Directory, now time.Time) {
 	}
 	for _, n := range w.Notices {
 		if n.Update != nil && !w.Peek(n.To).Personal {
-			n.Update.Job = &messaging.DuplicateJob{Wedding: w.ID, Couple: w.CoupleID(), Start: w.Start().Text, Record: w.Records[n.To.Integration]}
+			n.Update.Job = &messaging.DuplicateJob{Wedding: w.ID, Key: w.RecordKey(), Couple: w.CoupleID(), Start: w.Start().Text, Record: w.Records[n.To.Integration]}
 		}
 	}
 }

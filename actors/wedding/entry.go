@@ -48,8 +48,9 @@ type Entry struct {
 
 	// SentAway says, by person, when a supplier last read of not being needed. It is for the wedding's possible duplicates.
 	SentAway map[string]time.Time `json:"sentAway,omitempty"`
-	Replaced []string             `json:"replaced,omitempty"` // see Wedding.Replaced
-	Records  map[string]string    `json:"records,omitempty"`  // see Wedding.Records
+	Replaced []string             `json:"replaced,omitempty"`  // see Wedding.Replaced
+	KeptKey  string               `json:"recordKey,omitempty"` // see Wedding.KeptKey
+	Records  map[string]string    `json:"records,omitempty"`   // see Wedding.Records
 }
 
 // recordWithin is how long a busy node may put off recording that people were asked. A series of changes then shares the writes.
@@ -81,7 +82,7 @@ func (w *Wedding) Entry() *Entry {
 	e.Drafted = len(w.Draft.Values) > 0
 	e.SentAway = w.parts().tracker.SentAway()
 	e.Replaced = slices.Clone(w.Replaced)
-	e.Records = maps.Clone(w.Records)
+	e.Records, e.KeptKey = maps.Clone(w.Records), w.KeptKey
 	e.ContactRoles = w.ContactRoles
 	e.CoupleIDs = slices.Clone(w.CoupleIDs)
 	if e.ID != e.Key {

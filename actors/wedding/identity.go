@@ -274,8 +274,16 @@ func (w *Wedding) Yield(n event.WeddingName) {
 	if at := slices.Index(ids, w.WeddingID); ids[0] == facts.CoupleName(n.ID).String() && at > 0 {
 		ids[0], ids[at] = ids[at], ids[0]
 	}
-	w.ID, w.Aliases = ids[0], ids[1:]
+	w.rename(ids[0])
+	w.Aliases = ids[1:]
 	w.setKeys(keys)
+}
+
+// rename changes the wedding's ID, but not the key of its records.
+func (w *Wedding) rename(id string) {
+	if id != w.ID {
+		w.KeptKey, w.ID = w.RecordKey(), id
+	}
 }
 
 // HasRoomForAlias reports whether the wedding can absorb another wedding.
@@ -289,7 +297,8 @@ func (w *Wedding) absorbIDs(other *Wedding) {
 	w.Checked = w.Checked || len(w.Aliases) == 0
 	w.Aliases = append(w.Aliases, other.ID)
 	if other.ID == other.WeddingID && event.ParseWeddingName(w.ID).Kind == event.CoupleID {
-		w.ID, w.Aliases[len(w.Aliases)-1] = other.ID, w.ID
+		w.Aliases[len(w.Aliases)-1] = w.ID
+		w.rename(other.ID)
 	}
 	w.setKeys(keys)
 }

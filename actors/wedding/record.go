@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +24,26 @@ const (
 	ReasonReleased  = record.ReasonReleased
 	ReasonRefused   = record.ReasonRefused
 )
+
+// RecordKey returns the key of the wedding's records in other systems. It never changes.
+func (w *Wedding) RecordKey() string { return cmp.Or(w.KeptKey, PublicID(w.ID)) }
+
+// RecordKey returns the result of [Wedding.RecordKey].
+func (e *Entry) RecordKey() string { return cmp.Or(e.KeptKey, PublicID(e.ID)) }
+
+// ChooseRecordKey gives a new wedding another record key than its ID, if that is taken. It prefers the ID's explicit form, which still
+// leads to the wedding if a system's webhook returns it.
+func (w *Wedding) ChooseRecordKey(taken func(key string) bool) {
+	if !taken(w.ID) {
+		return
+	}
+	name := w.Name()
+	name.Kind = cmp.Or(name.Kind, event.WeddingID)
+	w.KeptKey = name.String()
+	if taken(w.KeptKey) {
+		w.KeptKey += "-" + facts.Hash(w.Key())
+	}
+}
 
 // System returns the rules for the wedding's record at an address.
 func (w *Wedding) System(a Address) recordsync.System {

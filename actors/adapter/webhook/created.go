@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,7 +9,9 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -42,6 +45,7 @@ func createdSettings() []contract.Field {
 		{Name: "lookup_method", Label: "Lookup method", Default: http.MethodGet, Help: "GET to send the lookup as query parameters, or POST to send it as JSON"},
 		{Name: "lookup", Label: "Lookup", Lines: true, Example: `{"reference": weddingId}`, Help: "an expression that builds the lookup's parameters from weddingId"},
 		{Name: "lookup_id", Label: "Found ID", Example: "first(response.results)?.id", Help: "an expression that reads the ID from the response to a lookup, or is nil if there is no record"},
+		{Name: "lookup_success", Label: "Lookup success", Example: "response.errors == nil", Help: "a condition that the response to a lookup must meet; by default, it must meet the success setting and have a field that lookup_id reads"},
 	}
 }
 
@@ -56,6 +60,9 @@ type createdRecords struct {
 type lookup struct {
 	url, method    string
 	parameters, id *expression.Expression
+	keyed          bool                   // it includes the key
+	success        *expression.Expression // may be nil
+	fields         []string               // a response that has other fields must have one of these
 }
 
 // readCreated returns nil unless the record_url setting is set.
@@ -69,6 +76,11 @@ func readCreated(f *settings.Form) *createdRecords {
 		url: f.Address("lookup_url"), method: f.OneOf("lookup_method", http.MethodGet, http.MethodPost),
 		parameters: compile(f, "lookup", parameters, expression.Compile, expression.NamesOf()),
 		id:         compile(f, "lookup_id", id, expression.Compile, expression.ResponseNames()),
+	}
+	l.keyed = strings.Contains(l.url, weddingMark) || usesKeyVariable(parameters)
+	l.success = compile(f, "lookup_success", f.Text("lookup_success"), expression.Condition, expression.ResponseNames())
+	if l.success == nil {
+		l.fields, _ = expression.Reads(id, "response")
 	}
 	refuseUnknownMarks(f, "record_url", r.url, recordMark, weddingMark, secretMark)
 	refuseUnknownMarks(f, "lookup_url", l.url, weddingMark, secretMark)
@@ -182,7 +194,7 @@ func readID(e *expression.Expression, a *event.Answer) (string, error) {
 func (c *genericConn) lookUp(ctx context.Context, w *record.Wedding, now time.Time, do contract.Doer) (string, *event.Answer) {
 	l, sent := c.created.lookup, *w.Delivery
 	sent.ID += "-lookup" // a receiver would drop the write as a duplicate
-	address, body, err := l.build(w.ID)
+	address, body, err := l.build(w.Key)
 	var call *event.Call
 	if sent.Body = body; err == nil {
 		call, err = c.request(l.method, address, &sent, now)
@@ -198,7 +210,32 @@ func (c *genericConn) lookUp(ctx context.Context, w *record.Wedding, now time.Ti
 	if err != nil || !succeeded(a) {
 		return "", failed(a, contract.KindRetry, reasonUnexpected, fmt.Sprintf("settings.lookup_id: %v; the response is ", errors.Join(err, a.Err)))
 	}
-	return id, nil
+	if id != "" {
+		return id, nil
+	}
+	if err := l.checkEmpty(cmp.Or(l.success, c.success), a); err != nil {
+		return "", failed(a, contract.KindRetry, reasonUnexpected, "the lookup has failed, because "+err.Error()+"; if it has not, set lookup_success; the response is ")
+	}
+	return "", nil
+}
+
+// checkEmpty returns an error unless a response without an ID says that there is no record. success may be nil.
+func (l *lookup) checkEmpty(success *expression.Expression, a *event.Answer) error {
+	values := expression.ResponseValues(a.Status, a.Body)
+	if success != nil {
+		if holds, _ := success.Holds(values); !holds { // a condition that cannot be evaluated does not hold
+			return errors.New("its response does not meet the condition for success")
+		}
+	}
+	response, _ := values["response"].(map[string]any)
+	has := func(field string) bool {
+		_, ok := response[field]
+		return ok
+	}
+	if len(response) > 0 && len(l.fields) > 0 && !slices.ContainsFunc(l.fields, has) {
+		return fmt.Errorf("its response has no field %q", l.fields[0])
+	}
+	return nil
 }
 
 // build returns the URL and the body of a lookup.
@@ -211,12 +248,19 @@ func (l *lookup) build(weddingID string) (address string, body json.RawMessage, 
 	if json.Unmarshal(body, &fields) != nil || fields == nil {
 		return "", nil, fmt.Errorf("the result %.60s is not an object", body)
 	}
+	if !l.keyed {
+		return "", nil, errors.New("it would find any wedding's record; use weddingId in it, or " + weddingMark + " in lookup_url")
+	}
 	if address, err = withIDs(l.url, weddingID, ""); err != nil || l.method == http.MethodPost {
 		return address, body, err
 	}
 	query := url.Values{}
 	for name := range fields {
-		query.Set(name, fields.Scalar(name))
+		value := fields.Scalar(name)
+		if value == "" { // many systems ignore an empty filter, and would return another wedding's record
+			return "", nil, fmt.Errorf("the parameter %q is %.60s; give it a text, a number or a Boolean, or set lookup_method to POST", name, fields[name])
+		}
+		query.Set(name, value)
 	}
 	return withQuery(address, query), nil, nil
 }

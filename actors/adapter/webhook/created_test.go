@@ -1,12 +1,17 @@
 package webhook_test
 
 import (
+	"context"
+	"maps"
+	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 func TestSettingsThatCannotWorkTogetherAreRefused(t *testing.T) {
@@ -65,6 +70,49 @@ func TestEachMistakeIsFiledUnderItsSetting(t *testing.T) {
 			adaptertest.Connect(t, "webhook", settings, nil)
 		} else if got, _ := adaptertest.Problems(t, "webhook", settings, nil); strings.Join(got, " ") != test.want {
 			t.Errorf("%q instead of %q: %v, want %s", test.wrong, test.right, got, test.want)
+		}
+	}
+}
+
+func TestOnlyASuccessfulLookupMeansThatThereIsNoRecord(t *testing.T) {
+	t.Parallel()
+	const none, created, failed = "", "GET POST ", "GET "
+	for name, c := range map[string]struct {
+		settings       map[string]any
+		response, want string
+	}{
+		"no results":             {nil, `{"results":[]}`, created},
+		"an empty response":      {nil, `{}`, created},
+		"a record":               {nil, `{"results":[{"id":4}]}`, "GET PATCH "},
+		"errors":                 {nil, `{"errors":["busy"]}`, failed},
+		"errors with no results": {map[string]any{"success": "response.errors == nil"}, `{"errors":["busy"],"results":[]}`, failed},
+		"its own condition":      {map[string]any{"success": "response.id != nil", "lookup_success": "response.total != nil"}, `{"total":0}`, created},
+		"a list":                 {map[string]any{"lookup": `{"ref": [weddingId]}`}, `{}`, none},
+		"an empty value":         {map[string]any{"lookup": `{"ref": weddingId, "owner": payload.owner}`}, `{}`, none},
+		"no key":                 {map[string]any{"lookup": `{"ref": payload.ref}`, "lookup_method": "POST"}, `{}`, none},
+		"a list in JSON":         {map[string]any{"lookup": `{"ref": [weddingId]}`, "lookup_method": "POST"}, `{}`, "POST POST "},
+	} {
+		settings := map[string]any{
+			"body": "wedding", "url": "https://x.example/jobs", "record_url": "https://x.example/jobs/{recordId}",
+			"lookup_url": "https://x.example/find", "lookup": `{"ref": weddingId}`, "lookup_id": "first(response.results)?.id",
+		}
+		maps.Copy(settings, c.settings)
+		conn, now := adaptertest.ConnectWith(t, "webhook", settings).(record.Exchanger), time.Unix(1, 0)
+		w := &record.Wedding{Key: "w1", Delivery: &event.Delivery{Body: []byte(`{}`)}, Relink: func(context.Context, string) error { return nil }}
+		call, err := conn.CallFor(w.Delivery, w, now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		a := conn.ExchangeFor(t.Context(), call, w, now, func(_ context.Context, call *event.Call) *event.Answer {
+			got += call.HTTP.Method + " "
+			if strings.Contains(call.HTTP.URL, "/find") {
+				return &event.Answer{Status: http.StatusOK, Body: []byte(c.response)}
+			}
+			return &event.Answer{Status: http.StatusOK, Body: []byte(`{"id":7}`)}
+		})
+		if got != c.want || (a.Err != nil) != (c.want == none || c.want == failed) {
+			t.Errorf("%s: the requests are %q, want %q; the error is %v", name, got, c.want, a.Err)
 		}
 	}
 }

@@ -99,6 +99,7 @@ type genericConn struct {
 	encode      encoder
 	body        *expression.Expression // nil if there is none
 	format      *record.Format         // nil unless the body uses the wedding or the message
+	upserts     bool                   // the body has the key of a record
 	builder     *rendering.Builder
 	success     *expression.Expression // may be nil
 	created     *createdRecords        // nil unless the system chooses IDs
@@ -124,6 +125,7 @@ func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c.signedConn = &signedConn{url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret))}
 	c.endpoint, c.created, c.tokens = readEndpoint(f, c.url), readCreated(f), readTokens(f, &c.credentials)
 	c.body, c.format = readBody(f, c.created != nil)
+	c.upserts = c.format != nil && readsKey(lines(f, "body"))
 	c.builder = rendering.NewBuilder(rendering.ReadLanguage(f), f.TimeZone("time_zone"))
 	c.success = compile(f, "success", f.Text("success"), expression.Condition, expression.ResponseNames())
 	if strings.Contains(c.url, secretMark) != f.Given("url_secret") {

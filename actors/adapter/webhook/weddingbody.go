@@ -87,13 +87,27 @@ func storeEvent(ev *event.Event) (json.RawMessage, error) {
 // Format implements record.Writer.
 func (c *genericConn) Format() *record.Format { return c.format }
 
+// readsKey reports whether a body that uses the wedding names the key of its record.
+func readsKey(source string) bool {
+	fields, _ := expression.Reads(source, weddingVariable)
+	return slices.Contains(fields, fieldID) || len(fields) > 0 && usesKeyVariable(source)
+}
+
+func usesKeyVariable(source string) bool {
+	_, used := expression.Reads(source, fieldWedding)
+	return used
+}
+
+// needsKey reports whether the requests are about one record, so that none may be sent without a wedding.
+func (c *genericConn) needsKey() bool { return c.endpoint.perWedding || c.created != nil || c.upserts }
+
 // CallFor implements record.Writer. If w is nil, the wedding has only what the event states.
 func (c *genericConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error) {
 	sent := *d
 	if w != nil {
-		sent.WeddingID = w.ID
+		sent.WeddingID = w.Key
 	}
-	if (c.endpoint.perWedding || c.created != nil) && sent.WeddingID == "" {
+	if c.needsKey() && sent.WeddingID == "" {
 		return nil, errNoWedding
 	}
 	method, address, id, removed := c.endpoint.method, c.url, "", w != nil && w.Status == record.Removed
@@ -139,7 +153,7 @@ func (c *genericConn) bodyFor(d *event.Delivery, w *record.Wedding, now time.Tim
 		return nil, err
 	}
 	if w == nil {
-		w = &record.Wedding{ID: d.WeddingID, Status: statusIn(ev, p)}
+		w = &record.Wedding{Key: d.WeddingID, Status: statusIn(ev, p)}
 	}
 	current := map[string]any{weddingVariable: weddingValue(w, p), recordVariable: w.Record}
 	if c.format.Message {
@@ -152,7 +166,7 @@ func (c *genericConn) bodyFor(d *event.Delivery, w *record.Wedding, now time.Tim
 
 // weddingValue returns the variable's value. A fact that is unknown or cleared is nil.
 func weddingValue(w *record.Wedding, p payload.Object) map[string]any {
-	fields := map[string]any{fieldID: w.ID, record.FactStatus: string(w.Status), fieldPostponedFrom: typed(fact.Time, w.PostponedFrom)}
+	fields := map[string]any{fieldID: w.Key, record.FactStatus: string(w.Status), fieldPostponedFrom: typed(fact.Time, w.PostponedFrom)}
 	for _, f := range weddingFacts() {
 		value, known := w.Values[f.Name]
 		if (!known || w.Rewritten[f.Name]) && p.Has(f.Field) {

@@ -2,6 +2,7 @@ package webhook_test
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"reflect"
 	"testing"
@@ -37,7 +38,7 @@ func TestBodyReadsOnlyTheFactsThatItNames(t *testing.T) {
 func TestBodyUsesTheCurrentWedding(t *testing.T) {
 	t.Parallel()
 	w := record.Wedding{
-		ID: "c1", Status: record.Planned, Rewritten: map[string]bool{"room": true},
+		Key: "c1", Status: record.Planned, Rewritten: map[string]bool{"room": true},
 		Values: map[string]string{"guestCount": "80", "place": "", "room": "Loft", "schedule": `[{"title":"Cake"}]`},
 	}
 	for source, want := range map[string]string{
@@ -64,6 +65,20 @@ func TestStoredEventIsNotSentAfterTheBodyChanges(t *testing.T) {
 	}
 }
 
+func TestAnUpsertNeedsAKey(t *testing.T) {
+	t.Parallel()
+	for source, sent := range map[string]bool{`{"id": wedding.id}`: false, `[weddingId, wedding.place]`: false, `[type, wedding.place]`: true} {
+		conn := withBody(t, source)
+		body, err := conn.Encode(&event.Event{Type: "payment.received", Payload: []byte(`{}`)})
+		if err == nil {
+			_, err = conn.Call(&event.Delivery{EventType: "payment.received", Body: body}, time.Unix(1, 0))
+		}
+		if sent && err != nil || !sent && !errors.Is(err, contract.ErrUnsupported) {
+			t.Errorf("%s: %v", source, err)
+		}
+	}
+}
+
 func TestOnlyRemovalDeletes(t *testing.T) {
 	t.Parallel()
 	missing := func(context.Context, *event.Call) *event.Answer { return &event.Answer{Status: http.StatusNotFound} }
@@ -71,7 +86,7 @@ func TestOnlyRemovalDeletes(t *testing.T) {
 		conn := adaptertest.ConnectWith(t, "webhook", map[string]any{"body": "wedding", "url": "https://x.example/{weddingId}", "removal": removal})
 		for _, status := range []record.Status{record.Planned, record.Cancelled, record.Removed} {
 			d, now := &event.Delivery{EventType: contract.TypeBookingCancelled, Body: []byte(`{}`)}, time.Unix(1, 0)
-			call, err := conn.(record.Writer).CallFor(d, &record.Wedding{ID: "c1", Status: status}, now)
+			call, err := conn.(record.Writer).CallFor(d, &record.Wedding{Key: "c1", Status: status}, now)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -36,6 +37,7 @@ type Index struct {
 	dated      map[string]map[*wedding.Entry]struct{} // by each of the entry's dates; see datesOf
 	misleading map[string][]*wedding.Entry            // by each person in Entry.SentAway
 	byKindID   map[string][]string                    // keys, by each of kindIDs
+	byRecord   map[string][]string                    // the shared weddings' keys, by their record keys in lower case
 
 	watchers map[*func(before, after *wedding.Entry)]struct{}
 }
@@ -142,6 +144,9 @@ func (x *Index) add(id string, stored *storedEntry) {
 	}
 	if e.Private != "" {
 		x.private[e.Private]++
+	} else {
+		record := strings.ToLower(e.RecordKey())
+		collect.Put(&x.byRecord, record, append(x.byRecord[record], id))
 	}
 	if e.Agency != "" {
 		x.byAgency[e.Agency] = append(x.byAgency[e.Agency], id)
@@ -174,6 +179,7 @@ func (x *Index) remove(id string) {
 			delete(x.aliases, alias)
 		}
 	}
+	unlist(x.byRecord, strings.ToLower(old.RecordKey()), id)
 	x.private[old.Private]--
 	if x.private[old.Private] <= 0 {
 		delete(x.private, old.Private)
@@ -194,8 +200,9 @@ func (x *Index) remove(id string) {
 
 // unlist removes an item from the list with a name, and drops that list once it is empty.
 func unlist[T comparable](lists map[string][]T, name string, item T) {
-	lists[name] = slices.DeleteFunc(lists[name], func(other T) bool { return other == item })
-	if len(lists[name]) == 0 {
+	if left := slices.DeleteFunc(lists[name], func(other T) bool { return other == item }); len(left) > 0 {
+		lists[name] = left
+	} else {
 		delete(lists, name)
 	}
 }
@@ -243,6 +250,13 @@ func (x *Index) lookup(id string) *wedding.Entry {
 		return x.lookup(event.WeddingName{Kind: event.CoupleID, ID: id}.String())
 	}
 	return nil
+}
+
+// RecordKeyTaken reports whether a wedding other than the one with a key has a record key, in any capitalization.
+func (x *Index) RecordKeyTaken(record, key string) bool {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return slices.ContainsFunc(x.byRecord[strings.ToLower(record)], func(other string) bool { return other != key })
 }
 
 // Private returns the number of an owner's private copies.

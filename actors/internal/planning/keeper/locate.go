@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -159,10 +160,20 @@ func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
 			return err
 		}
 	}
+	mayCollide := event.ParseWeddingName(k.id).Kind != event.BareID || k.id != strings.ToLower(k.id)
+	if mayCollide { // with a wedding that has only just been stored
+		if err := k.Index.Await(ctx); err != nil {
+			return err
+		}
+	}
 	k.w.V, k.w.Changed = event.Version, k.Now().UTC()
 	k.w.Recovery.Restores = len(k.knownGaps())
 	k.w.Claim(n)
-	if agency := event.AgencyOfID(n.ID); agency != "" && k.id == facts.PublicID(k.id) && k.Registry.Stored(agency) != nil {
+	if k.id != facts.PublicID(k.id) {
+		return nil
+	}
+	k.w.ChooseRecordKey(func(record string) bool { return k.Index.RecordKeyTaken(record, k.id) })
+	if agency := event.AgencyOfID(n.ID); agency != "" && k.Registry.Stored(agency) != nil {
 		k.w.Agency = agency
 	}
 	return nil

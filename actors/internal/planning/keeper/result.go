@@ -23,9 +23,10 @@ type Result struct {
 	Closed      bool              `json:"closed,omitempty"` // with Changed, the wedding is being deleted
 	Invalid     *event.FieldError `json:"invalid,omitempty"`
 
-	ID          string                `json:"id,omitempty"`      // the key of the wedding
-	Renamed     string                `json:"renamed,omitempty"` // the wedding's ID, if the bare ID in the statement is another wedding's
-	Unsaved     bool                  `json:"unsaved,omitempty"` // a patch has published events, but the stored wedding lacks them for now
+	ID          string                `json:"id,omitempty"`        // the key of the wedding
+	Renamed     string                `json:"renamed,omitempty"`   // the wedding's ID, if the bare ID in the statement is another wedding's
+	RecordKey   string                `json:"recordKey,omitempty"` // see wedding.Wedding.RecordKey
+	Unsaved     bool                  `json:"unsaved,omitempty"`   // a patch has published events, but the stored wedding lacks them for now
 	Summary     *event.WeddingSummary `json:"summary,omitempty"`
 	Dues        []DueResult           `json:"dues,omitempty"`
 	Others      [][]DueResult         `json:"others,omitempty"`  // the results for each of Apply.Others

@@ -199,6 +199,9 @@ func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
 		if due.Admitted {
 			d.Agency = result.Summary.Agency
 		}
+		if due.Admitted && !isMessage && result.RecordKey != d.WeddingID {
+			d.RecordKey = result.RecordKey
+		}
 		if due.Unaffected {
 			routed[i].Outcome = event.Skipped
 			routed[i].Reason = event.ReasonUnaffected

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -50,11 +51,11 @@ func (p *preparation) run(ctx context.Context) error {
 		return err
 	}
 	out := &record.Wedding{
-		ID: d.WeddingID, Keys: []string{d.WeddingID}, Status: record.Removed,
+		ID: d.WeddingID, Key: cmp.Or(d.RecordKey, d.WeddingID), Keys: []string{d.WeddingID}, Status: record.Removed,
 		Values: map[string]string{}, Rewritten: map[string]bool{}, Omitted: map[string]string{}, Untouched: map[string]bool{},
 	}
 	if w != nil {
-		out.ID, out.Keys = facts.PublicID(w.ID), PublicKeys(w)
+		out.ID, out.Key, out.Keys = facts.PublicID(w.ID), w.RecordKey(), PublicKeys(w)
 	} else if len(d.Contents) > 0 {
 		out.Keys[0] = facts.PublicID(d.Contents[0].Wedding)
 	}
@@ -65,7 +66,7 @@ func (p *preparation) run(ctx context.Context) error {
 	p.attempt.wedding = out
 	switch duplicate, _ := origin.Removed(d); {
 	case duplicate != "" && !p.isCalendar():
-		out.ID, out.Keys = duplicate, []string{duplicate}
+		out.ID, out.Key, out.Keys = duplicate, cmp.Or(d.RecordKey, duplicate), []string{duplicate}
 		return p.link(ctx, nil)
 	case w != nil && w.Admits(p.viewer(w)):
 		p.fill(w)

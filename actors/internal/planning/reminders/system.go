@@ -37,8 +37,10 @@ func noteRemoved(dl *event.Delivery, w *wedding.Wedding, n messaging.Notice) {
 	case dl.Kind != origin.KindRemoval:
 	case n.Update.Job != nil:
 		origin.NoteRemoved(dl, n.Update.Job.Wedding, n.Update.Job.Record)
+		dl.RecordKey = n.Update.Job.Key
 	default:
 		origin.NoteRemoved(dl, "", w.Records[dl.Integration])
+		dl.RecordKey = w.RecordKey()
 	}
 }
 

@@ -80,6 +80,7 @@ func (ms *Messenger) inheritValues(r, theirs *tracking.Recipient) {
 // DuplicateJob identifies what a supplier's system has stored for a duplicate.
 type DuplicateJob struct {
 	Wedding string `json:"wedding"`
+	Key     string `json:"key,omitempty"` // of its records
 	Couple  string `json:"couple"`
 	Start   string `json:"start,omitempty"`
 	Record  string `json:"record,omitempty"` // the record that the duplicate was linked to

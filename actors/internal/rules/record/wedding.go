@@ -62,6 +62,7 @@ var ErrNotLinked = errors.New("the wedding is not linked to a record in this sys
 // Wedding is what one integration may know about a wedding, for one attempt.
 type Wedding struct {
 	ID     string
+	Key    string   // identifies the record for good. No other wedding has it, in any capitalization
 	Keys   []string // identify the wedding and its former duplicates for good, the main one first
 	Status Status
 	Marked bool // the record may have the mark of an earlier status
