@@ -207,22 +207,21 @@ func (w *Wedding) Adopts(s *Statement) bool {
 	return known || !couple.IsNumber() || !w.namesOthers(s)
 }
 
-// IsMistaken reports whether a caller who gives a bare number and a couple's name seems to mean a new wedding, although
-// the number is that of this wedding's couple.
-func (w *Wedding) IsMistaken(id, couple string) bool {
+// Borrows reports whether a bare ID leads to the wedding only as its couple's, and may as well mean another wedding, which has been
+// deleted or is yet to be created.
+func (e *Entry) Borrows(id string) bool {
 	n := event.ParseWeddingName(id)
-	bareNumber := n.Kind == event.BareID && n.IsNumber()
-	hasOtherID := w.WeddingID != "" && w.WeddingID != id
-	return bareNumber && hasOtherID && w.isOtherCouple(couple)
-}
-
-// isOtherCouple reports whether a couple's name has no word in common with the name that the wedding has.
-func (w *Wedding) isOtherCouple(name string) bool {
-	return unrelated(w.Facts[FactCouple].Current().Value, name)
+	if n.Kind != event.BareID || e.Named(facts.WeddingName(id).String()) {
+		return false
+	}
+	numberedSeparately := n.IsNumber() && e.WeddingID != "" && slices.Contains(e.CoupleIDs, id)
+	return numberedSeparately || !e.Named(id)
 }
 
 // namesOthers reports whether a statement calls the couple by an unrelated name.
-func (w *Wedding) namesOthers(s *Statement) bool { return w.isOtherCouple(facts.StatedCouple(s)) }
+func (w *Wedding) namesOthers(s *Statement) bool {
+	return unrelated(w.Facts[FactCouple].Current().Value, facts.StatedCouple(s))
+}
 
 // unrelated reports whether two names of couples are known and have no word in common.
 func unrelated(a, b string) bool {

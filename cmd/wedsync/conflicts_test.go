@@ -106,7 +106,7 @@ func TestConflictsGoClient(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for id, want := range map[string]string{"8": "8", "wedding:8": "8", "couple:8": "5", "wedding:5": "5"} {
+	for id, want := range map[string]string{"wedding:8": "8", "couple:8": "5", "wedding:5": "5"} {
 		testnode.Expect(o.node, id+" to name wedding "+want, func() (api.Wedding, bool) {
 			w, err := o.Wedding(ctx, id)
 			return w, err == nil && w.WeddingID == want

@@ -229,11 +229,11 @@ func TestAnAgencysIDsOutlastTheProducts(t *testing.T) {
 	wantSupplier("agency.alpha.42/participants/kim", "agency.alpha.kim")
 	wantSupplier("couple:42/participants/7", "7")
 
-	if a := n.do(t, "PATCH", "/api/weddings/42", `{"guestCount":5}`, alpha...); a.status != 422 || !strings.Contains(a.body, "agency.alpha.42 for the agency's own, or couple:42") {
+	if a := n.do(t, "PATCH", "/api/weddings/42", `{"guestCount":5}`, alpha...); a.status != 422 || !strings.Contains(a.body, "use agency.alpha.42 or wedding:42") {
 		t.Errorf("the ambiguous ID gets %d %s", a.status, a.body)
 	}
 	file := n.do(t, "GET", "/api/weddings.csv", "", alpha...).body
-	if !strings.Contains(file, "\ncouple:42,The product's") || !strings.Contains(file, "\nagency.alpha.42,Her own") || !strings.Contains(file, "\nalpha-day,") {
+	if !strings.Contains(file, "\nwedding:42,The product's") || !strings.Contains(file, "\nagency.alpha.42,Her own") || !strings.Contains(file, "\nalpha-day,") {
 		t.Errorf("the export is %s", file)
 	}
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -38,59 +40,60 @@ func (a *API) weddings(ctx context.Context) *actors.Weddings {
 	return a.cfg.Weddings.For(callerOf(ctx).Agency())
 }
 
-// A tie says what a short ID means if an agency has both a wedding of its own and one of the product's with that ID.
-type tie int
-
-const (
-	ambiguous   tie = iota // in a request
-	itsOwn                 // in its spreadsheet
-	theProducts            // on a page, which uses the long form for its own
-)
-
-// resolveWedding replaces an ID with the one that the caller means by it.
-func (a *API) resolveWedding(ctx context.Context, id *string, ifBoth tie) error {
-	agency, name := callerOf(ctx).Agency(), event.ParseWeddingName(*id)
-	own := event.AgencyID(agency, name.ID)
+// scopeWedding replaces an agency's ID with its long form, unless the product has given the agency a wedding with that ID.
+func (a *API) scopeWedding(ctx context.Context, id *string) error {
+	agency := callerOf(ctx).Agency()
+	own := event.AgencyID(agency, event.ParseWeddingName(*id).ID)
 	if agency == "" || own == *id {
 		return nil
 	}
-	given, _, err := a.readWedding(ctx, *id)
+	_, _, err := a.findWedding(ctx, *id)
 	if errors.Is(err, wedding.ErrNotFound) {
 		*id = own
 		return nil
 	}
-	if err != nil || name.Kind != event.BareID || ifBoth == theProducts {
-		return err
-	}
-	switch _, _, err = a.readWedding(ctx, own); {
-	case errors.Is(err, wedding.ErrNotFound):
-		return nil
-	case err == nil && ifBoth == ambiguous:
-		return problem.New(problem.FieldInvalid, "two weddings have the id %q; use %s for the agency's own, or %s for the one that it was given", *id, own, explicitID(given))
-	}
-	*id = own
 	return err
 }
 
-// explicitID returns an ID of one of the product's weddings that no agency's own can have.
-func explicitID(w *wedding.Wedding) string { return w.Entry().Names()[0].String() }
+// resolveWedding is scopeWedding for an ID that the caller has written, and refuses one that could mean two weddings. kind is that
+// of a bare ID, if it is known.
+func (a *API) resolveWedding(ctx context.Context, id *string, kind event.IDKind) error {
+	if err := a.scopeWedding(ctx, id); err != nil {
+		return err
+	}
+	name := event.ParseWeddingName(*id)
+	if own := event.AgencyID(callerOf(ctx).Agency(), name.ID); name.Kind == event.BareID && own != *id {
+		switch _, _, err := a.findWedding(ctx, own); {
+		case err == nil:
+			given, _, err := a.findWedding(ctx, *id)
+			if err != nil {
+				return err
+			}
+			return weddingid.Ambiguous(*id, own, weddingid.Of(given))
+		case !errors.Is(err, wedding.ErrNotFound):
+			return err
+		}
+	}
+	name.Kind = cmp.Or(name.Kind, kind)
+	return a.requireOneWedding(callerOf(ctx).Caller, name, a.lookupWedding(callerOf(ctx).Caller, name.String()))
+}
 
 // exportedID returns the ID by which the caller's import finds a wedding.
 func (a *API) exportedID(ctx context.Context, w *wedding.Wedding) string {
-	if a.cfg.Weddings.Lookup(event.AgencyID(callerOf(ctx).Agency(), w.ID)) == nil { // the agency has no wedding with the same short ID
-		return w.ID
+	c := callerOf(ctx).Caller
+	own := event.AgencyID(c.Agency(), w.ID)
+	alsoAgencys := own != w.ID && a.cfg.Weddings.Lookup(own) != nil
+	if alsoAgencys || a.requireOneWedding(c, event.ParseWeddingName(w.ID), w.Entry()) != nil {
+		return weddingid.Of(w)
 	}
-	if id := w.ID; a.resolveWedding(ctx, &id, itsOwn) == nil && id == w.ID {
-		return id
-	}
-	return explicitID(w)
+	return w.ID
 }
 
 // resolvingWedding calls h with the resolved ID of the wedding in the path.
 func (a *API) resolvingWedding(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		id := r.PathValue("id")
-		if err := a.resolveWedding(r.Context(), &id, ambiguous); err != nil {
+		if err := a.resolveWedding(r.Context(), &id, event.BareID); err != nil {
 			problem.Write(w, r, problemOf(err))
 			return
 		}

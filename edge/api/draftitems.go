@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/api/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/input/schedule"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -47,7 +48,7 @@ func (a *API) addDraftItems(ctx context.Context, in *weddingBodyInput[ItemSource
 	}
 	var other *wedding.Wedding
 	if id := source.CopyFrom; id != "" {
-		if err = a.resolveWedding(ctx, &id, theProducts); err == nil {
+		if err = a.resolveWedding(ctx, &id, event.BareID); err == nil {
 			other, _, err = a.visibleWedding(ctx, id)
 		}
 		if err != nil {
@@ -242,5 +243,10 @@ func (f *draftFiller) mayMoveCeremony(item wedding.Item) bool {
 
 // AddDraftItems adds items to a wedding's draft (add-draft-items).
 func (l Local) AddDraftItems(ctx context.Context, id string, source ItemSource) (FilledDraft, error) {
+	if source.CopyFrom != "" { // a page gives the wedding's own ID
+		if w, _, err := l.api.findWedding(context.WithValue(ctx, callerKey{}, l.who), source.CopyFrom); err == nil {
+			source.CopyFrom = weddingid.Of(w)
+		}
+	}
 	return bodyOf(call(ctx, l, "add-draft-items", l.api.addDraftItems, &weddingBodyInput[ItemSource]{id, source}))
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -72,7 +73,7 @@ func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, er
 	if _, err := a.managedWedding(ctx, in.ID, decidesWeddings); err != nil {
 		return nil, err
 	}
-	if err := a.resolveWedding(ctx, &in.Body.Duplicate, ambiguous); err != nil {
+	if err := a.resolveWedding(ctx, &in.Body.Duplicate, event.BareID); err != nil {
 		return nil, err
 	}
 	duplicate, _, err := a.visibleWedding(ctx, in.Body.Duplicate)

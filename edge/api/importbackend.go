@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/api/internal/importer"
@@ -25,7 +26,7 @@ func (a *API) importEnv(ctx context.Context) importer.Env {
 type importBackend struct{ Local }
 
 func (b importBackend) ReadWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
-	return b.api.readWedding(ctx, id)
+	return b.api.findWedding(ctx, id)
 }
 
 func (b importBackend) Entries(ctx context.Context) ([]*wedding.Entry, error) {
@@ -36,8 +37,8 @@ func (b importBackend) Entry(id string) *wedding.Entry {
 	return b.api.lookupWedding(b.who.Caller, id)
 }
 
-func (b importBackend) ResolveID(ctx context.Context, id *string) error {
-	return b.api.resolveWedding(ctx, id, itsOwn)
+func (b importBackend) ResolveID(ctx context.Context, id *string, kind event.IDKind) error {
+	return b.api.resolveWedding(ctx, id, kind)
 }
 
 func (b importBackend) Preview(ctx context.Context, id string, changes wedding.Changes, messages bool) (*importer.Preview, error) {

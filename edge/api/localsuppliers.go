@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -186,10 +187,17 @@ func (a *API) readinessOf(ctx context.Context, dir wedding.Directory, found *Wed
 	return r, nil
 }
 
-// KnowsWedding reports whether the caller may see a wedding with this ID or alias, according to the index in memory.
-func (l Local) KnowsWedding(id string) bool {
+// LinkedID returns the ID with which a page can open the wedding with this ID or alias, according to the index in memory. It
+// returns "" if the caller may see no such wedding.
+func (l Local) LinkedID(id string) string {
 	e := l.api.lookupWedding(l.who.Caller, id)
-	return e != nil && e.Private == "" && mayReadWeddings(l.who.Caller)
+	switch {
+	case e == nil || e.Private != "" || !mayReadWeddings(l.who.Caller):
+		return ""
+	case l.api.requireOneWedding(l.who.Caller, event.ParseWeddingName(id), e) != nil:
+		return e.ID
+	}
+	return id
 }
 
 // HasDraft reports whether a wedding has a draft that the caller may see, according to the index in memory.

@@ -80,7 +80,7 @@ func (a *API) listOutboxDifferences(ctx context.Context, in *outboxDifferencesIn
 type mirrorBackend struct{ Local }
 
 func (b mirrorBackend) ReadWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
-	return b.api.readWedding(ctx, id)
+	return b.api.findWedding(ctx, id)
 }
 
 func (b mirrorBackend) WeddingOrNew(ctx context.Context, id string) (*wedding.Wedding, error) {
@@ -137,10 +137,6 @@ func (b mirrorBackend) ItemChanges(w *wedding.Wedding, items map[string]mirror.F
 		given[id] = itemFields(fields)
 	}
 	return itemChanges(w, nil, given, true)
-}
-
-func (b mirrorBackend) CheckSameCouple(w *wedding.Wedding, id string, changes wedding.Changes) error {
-	return checkSameCouple(w, id, changes)
 }
 
 func (b mirrorBackend) PutParticipant(ctx context.Context, id, participant string, p Participant, notify bool) error {

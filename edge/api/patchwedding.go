@@ -86,10 +86,8 @@ func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *chang
 			e.Past = true
 		}
 		e.Past = e.Past || changes[undoField] != nil
-		if e.Changes, err = changes.resolve(w, e.Author); err != nil {
-			return err
-		}
-		return checkSameCouple(w, in.ID, changes)
+		e.Changes, err = changes.resolve(w, e.Author)
+		return err
 	})
 }
 
@@ -206,16 +204,6 @@ func (a *API) planPatch(
 	return p, err
 }
 
-// checkSameCouple returns a problem if a patch seems to be meant for a new wedding whose number is another couple's.
-func checkSameCouple(w *wedding.Wedding, id string, changes WeddingChanges) error {
-	var couple string
-	_ = json.Unmarshal(changes[wedding.FactCouple], &couple) // most patches have none
-	if !w.IsMistaken(id, couple) {
-		return nil
-	}
-	return problem.New(problem.FieldInvalid, "%s is the id of another couple, whose wedding is %s; use wedding:%[1]s to create a wedding, or couple:%[1]s to rename that couple", id, w.WeddingID)
-}
-
 // checkVersion returns a problem unless a wedding satisfies an If-Match header. A missing wedding has version 0.
 func checkVersion(ifMatch string, version uint64, exists bool) error {
 	if ifMatch == "" || ifMatch == "*" && exists {
@@ -256,7 +244,7 @@ func (l Local) PatchWedding(ctx context.Context, id string, p WeddingPatch) (Pat
 		if p.Version != nil {
 			in.IfMatch = etag(*p.Version)
 		}
-		if err := l.api.resolveWedding(ctx, &in.ID, theProducts); err != nil {
+		if err := l.api.scopeWedding(ctx, &in.ID); err != nil {
 			return nil, err
 		}
 		return l.api.patchWedding(ctx, in)

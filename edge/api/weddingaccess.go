@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -78,9 +79,33 @@ func unknownWedding(id string) error {
 	return problem.New(problem.WeddingUnknown, "there is no wedding %.140q", id)
 }
 
-// readWedding returns a wedding's record and the owner as whom the caller sees it. It returns wedding.ErrNotFound if
-// there is no such wedding, and errHidden, which wraps that error, if the caller may not see it.
+// requireOneWedding refuses a name that leads to found, if it could also mean another wedding that the caller may know. found may be nil.
+func (a *API) requireOneWedding(c *access.Caller, name event.WeddingName, found *wedding.Entry) error {
+	if found == nil || found.Private != "" {
+		return nil
+	}
+	if viewer, _ := viewerOf(c, found); name.Kind == event.BareID && viewer.Name().ID == name.ID { // a couple means their own ID
+		name.Kind = viewer.Name().Kind
+	}
+	couples := slices.DeleteFunc(a.cfg.Weddings.OfCouple(name.ID), func(e *wedding.Entry) bool { return !seesWedding(c, e) })
+	return weddingid.Check(name, found, couples)
+}
+
+// readWedding is findWedding for an operation. Unless the ID is the wedding's own, as in a page's links, it must mean no other wedding.
 func (a *API) readWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
+	w, viewer, err := a.findWedding(ctx, id)
+	if err != nil || id == w.ID {
+		return w, viewer, err
+	}
+	if err := a.requireOneWedding(callerOf(ctx).Caller, event.ParseWeddingName(id), w.Entry()); err != nil {
+		return nil, nil, err
+	}
+	return w, viewer, nil
+}
+
+// findWedding returns a wedding's record and the owner as whom the caller sees it. It returns wedding.ErrNotFound if
+// there is no such wedding, and errHidden, which wraps that error, if the caller may not see it.
+func (a *API) findWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
 	if a.cfg.Weddings == nil || id != wedding.PublicID(id) {
 		return nil, nil, wedding.ErrNotFound
 	}

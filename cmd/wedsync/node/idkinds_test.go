@@ -121,11 +121,11 @@ func TestACouplesNumberDoesNotChooseAnotherAgency(t *testing.T) {
 	}
 	a.announceCouple("90", "73", "Yuna & Pavel")
 	for id, agency := range map[string]string{"12": "rose", "13": "rose", "73": "lily"} {
-		a.call("PUT /api/weddings/"+id+"/agency", `{"agency":%q}`, agency)
+		a.call("PUT /api/weddings/wedding:"+id+"/agency", `{"agency":%q}`, agency)
 	}
 	a.route("planner", event.Target{Integration: "email", Recipients: []string{"desk@product.test"}})
-	a.emit("supplier:dashboard:planner", "wedding.cancelled", 0, `"coupleId":"73"`)
-	for id, want := range map[string]bool{"12": true, "13": true, "73": false} {
+	a.emit("supplier:dashboard:planner", "wedding.cancelled", 0, `"coupleId":"73","weddingId":"13"`)
+	for id, want := range map[string]bool{"12": false, "13": true, "wedding:73": false} {
 		if status := a.get("weddings/" + id).Status; (status == "cancelled") != want {
 			t.Errorf("wedding %s is %s", id, status)
 		}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -67,26 +66,6 @@ func TestAnEventIsSettledOnceItsUpdatesAre(t *testing.T) {
 
 	publish("again") // it changes nothing
 	a.wantMailStatus("again", "30s", "true []")
-}
-
-func TestACancellationWaitsForAllOfTheCouplesWeddings(t *testing.T) {
-	t.Parallel()
-	a := openStudio(t, waitsInRealTime)
-	for i, id := range []string{"civil1", "party1"} {
-		a.emit("couple:updates:c7", "timeline.updated", 0, `"weddingId":%q,"coupleId":"c7","ceremonyTime":%q`, id, a.day(50+i))
-		a.awaitRouting()
-	}
-	a.call("PUT /api/weddings/civil1/participants/ann", `{"email":"ann@photo.test"}`)
-	a.call("PUT /api/weddings/party1/participants/bo", `{"email":"bo@band.test"}`)
-	a.awaitMail("ann@", "method=REQUEST")
-	a.awaitMail("bo@", "method=REQUEST")
-	a.call("POST /api/channels/couple:updates:c7/publish", `{"id":"off","type":"wedding.cancelled","payload":{"coupleId":"c7"}}`)
-	a.wantMailStatus("off", "30s", "true [delivered delivered]")
-	for _, to := range []string{"ann@", "bo@"} {
-		if all := a.mailsTo(to); !strings.Contains(all[len(all)-1], "method=CANCEL") {
-			t.Errorf("the event is settled, but %s has no cancellation", to)
-		}
-	}
 }
 
 func TestAnEventFollowsItsDigest(t *testing.T) {

@@ -206,22 +206,6 @@ func TestADeclineAndItsCommentLast(t *testing.T) {
 	}
 }
 
-func TestACouplesCancellationCoversAllTheirWeddings(t *testing.T) {
-	t.Parallel()
-	a := openStudio(t)
-	for i, id := range []string{"civil-5", "party-5", "other-6"} {
-		a.emit("couple:updates:p"+id[len(id)-1:], "timeline.updated", 0, `"weddingId":%q,"coupleId":"p%s","ceremonyTime":%q`, id, id[len(id)-1:], a.day(20+i))
-	}
-	a.call("PUT /api/weddings/party-5/participants/17", `{"email":"tuva@cakes.test"}`)
-	a.wantMail(1, "method=REQUEST")
-	a.emit("couple:updates:p5", "wedding.cancelled", 0, `"coupleId":"p5"`)
-	a.wantMail(2, "cancelled", "method=CANCEL")
-	got := []string{a.get("weddings/civil-5").Status, a.get("weddings/party-5").Status, a.get("weddings/other-6").Status}
-	if !slices.Equal(got, []string{wedding.Cancelled, wedding.Cancelled, wedding.Planned}) {
-		t.Errorf("got %q", got)
-	}
-}
-
 func TestAYesFromAMistypedAddressDoesNotCount(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)

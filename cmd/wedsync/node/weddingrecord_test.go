@@ -69,10 +69,10 @@ func TestNumberedWeddingsNeverMix(t *testing.T) {
 			expect("wedding:"+id(ws[i]), i, 10+i)
 		}
 		for i := range weddings {
-			a.call("PATCH /api/weddings/"+[]string{"couple:" + id(cs[i]), id(ws[i])}[r.IntN(2)], `{"guestCount":%d}`, 20+i)
+			a.call("PATCH /api/weddings/"+[]string{"couple:" + id(cs[i]), "wedding:" + id(ws[i])}[r.IntN(2)], `{"guestCount":%d}`, 20+i)
 		}
 		for i := range weddings {
-			expect(id(ws[i]), i, 20+i)
+			expect("wedding:"+id(ws[i]), i, 20+i)
 			expect("couple:"+id(cs[i]), i, 20+i)
 			if !slices.Contains(ws, cs[i]) {
 				expect(id(cs[i]), i, 20+i)

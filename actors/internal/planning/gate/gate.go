@@ -57,10 +57,18 @@ func (g *Gate) Check(ctx context.Context, copies, batch []*event.Event, refusabl
 		if st == nil {
 			continue
 		}
+		st, unclear := g.chooseWedding(ev, st)
+		if unclear != "" && refusable {
+			return "", &event.RefusalError{Reason: unclear}
+		}
 		if last == nil || !last.covers(st) {
 			last = g.judge(ctx, ev, st, batch)
 		}
-		if err := last.apply(ev, st, g.addressProblems(ev, st), refusable); err != nil {
+		problems := g.addressProblems(ev, st)
+		if unclear != "" {
+			problems = map[string]string{wedding.SubjectEvent: unclear}
+		}
+		if err := last.apply(ev, st, problems, refusable); err != nil {
 			return "", err
 		}
 		warning = last.warning

@@ -49,6 +49,27 @@ func (x *Index) WorkedBy(agency, owner string) []*wedding.Entry {
 	return collect.Map(found, func(e indexed) *wedding.Entry { return e.Entry })
 }
 
+// OfCouple returns the shared weddings that a couple's ID can mean, beginning with the one to which it leads. If that one has no ID
+// of its own, the couple's ID means no other.
+func (x *Index) OfCouple(id string) []*wedding.Entry {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	first := x.lookup(facts.CoupleName(id).String())
+	if first == nil {
+		return nil
+	}
+	all := []*wedding.Entry{first}
+	if first.WeddingID == "" {
+		return all
+	}
+	for _, e := range append(collect.Map(x.byKindID[id], x.entryAt), x.lookup(id)) {
+		if e != nil && e.Private == "" && slices.Contains(e.CoupleIDs, id) {
+			all = collect.AppendNew(all, e)
+		}
+	}
+	return all
+}
+
 // keysAdmitting returns the keys of the entries that may admit an owner with one or two variables. The caller must hold mu.
 func (x *Index) keysAdmitting(owner facts.Owner) []string {
 	keys := slices.Concat(x.byOwner[owner.String()], x.byAgency[owner[event.AgencyVar]])

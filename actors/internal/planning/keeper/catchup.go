@@ -234,9 +234,6 @@ func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cau
 	if bad, ok := errors.AsType[*UndecodableError](err); ok {
 		return false, errors.Join(err, c.rebuild(ctx, bad.id))
 	}
-	if err == nil && !result.NotFound && !st.Quiet {
-		err = c.cancelSiblings(ctx, st, result.ID)
-	}
 	if err != nil || result.NotFound {
 		return false, err
 	}

@@ -93,57 +93,29 @@ func (s *Service) PreviewEvent(ev *event.Event, integration string) *event.Event
 	return s.Compose(w, r, []*event.Event{ev}, "")[0]
 }
 
-// PreviewApplied returns copies of the weddings whose facts an event states, as they are or will be once it has been applied.
-func (s *Service) PreviewApplied(ctx context.Context, ev *event.Event) ([]*wedding.Wedding, error) {
+// PreviewApplied returns a copy of the wedding whose facts an event states, as it is or will be once the event has been applied. It
+// returns nil if there is none.
+func (s *Service) PreviewApplied(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
 	st := s.Statement(ev)
 	if st == nil || len(st.Facts) == 0 {
 		return nil, nil
 	}
-	all, err := s.statedBy(ctx, st)
-	if err != nil {
-		return nil, err
-	}
-	ahead := false
-	for i, w := range all {
-		own, version := st, w.Version
-		if i > 0 {
-			own = st.ForSibling(w.Entry().Names()[0])
-		}
-		if w.AdmitsAuthor(own) {
-			w.Merge(s.Now(), own)
-		}
-		ahead = ahead || w.Version != version && w.KeepsUpToDate()
-	}
-	if !ahead {
-		return all, nil
-	}
-	if pending, err := s.unapplied(ctx, ev.Seq); pending || err != nil {
-		return all, err
-	}
-	return s.statedBy(ctx, st) // it has been applied since, or belongs to a deleted wedding with the same ID
-}
-
-// statedBy returns a statement's stored wedding, if there is one, followed by its siblings.
-func (s *Service) statedBy(ctx context.Context, st *facts.Statement) ([]*wedding.Wedding, error) {
 	at, err := s.place(ctx, st)
 	if at.Found == nil || err != nil {
 		return nil, err
 	}
-	siblings, err := s.siblings(ctx, st, at.Found.Key())
-	if err != nil {
-		return nil, err
+	w, version := at.Found, at.Found.Version
+	if w.AdmitsAuthor(st) {
+		w.Merge(s.Now(), st)
 	}
-	all := []*wedding.Wedding{at.Found}
-	for _, e := range siblings {
-		w, err := s.At(ctx, e.Key)
-		if err != nil {
-			return nil, err
-		}
-		if w != nil {
-			all = append(all, w)
-		}
+	if w.Version == version || !w.KeepsUpToDate() {
+		return w, nil
 	}
-	return all, nil
+	if pending, err := s.unapplied(ctx, ev.Seq); pending || err != nil {
+		return w, err
+	}
+	at, err = s.place(ctx, st) // it has been applied since, or belongs to a deleted wedding with the same ID
+	return at.Found, err
 }
 
 // unapplied reports whether the event at a position may still be applied to its wedding, by routing or from the backlog.

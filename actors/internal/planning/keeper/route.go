@@ -106,9 +106,6 @@ func (s *Service) Route(ctx context.Context, copies []Routing) error {
 func (s *Service) routeTogether(ctx context.Context, copies []Routing, part *Part) error {
 	first := copies[0]
 	result, err := s.track(WithOutboxWait(ctx, first.Event.Waited), copies, part, nil)
-	if err == nil && !result.NotFound {
-		err = s.cancelSiblings(ctx, first.Statement, result.ID)
-	}
 	if err != nil && ctx.Err() != nil {
 		return ctx.Err()
 	}

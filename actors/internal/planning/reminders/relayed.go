@@ -20,25 +20,21 @@ const (
 // Relayed returns the updates that bring an event's change to recipients whom it was not routed to. The deliveries have only
 // the fields that identify them. One without an ID is due, but has not been created yet.
 func (d *Dispatcher) Relayed(ctx context.Context, ev *event.Event) (updates []*event.Delivery, err error) {
-	all, err := d.Weddings.PreviewApplied(ctx, ev)
-	if err != nil {
+	w, err := d.Weddings.PreviewApplied(ctx, ev)
+	if w == nil || err != nil {
 		return nil, err
 	}
-	for _, w := range all {
-		// A notice stays in its wedding until its event is in the log, so reading them in this order misses none.
-		created, err := d.createdFor(ctx, w, ev)
-		if err != nil {
-			return nil, err
-		}
-		updates = append(updates, created...)
-		if len(w.Unsettled) > 0 {
-			w.BringUpToDate(d.Weddings.Directory(), d.Now().Add(settledWithin))
-		}
-		for _, n := range w.Notices {
-			isCreated := func(dl *event.Delivery) bool { return dl.ID == deliveryID(w, n) }
-			if n.News != nil && includes(n.News.Causes, ev) && !slices.ContainsFunc(created, isCreated) {
-				updates = append(updates, &event.Delivery{Channel: keeper.ChannelOf(event.RemindersChannel, w.ID), Integration: n.To.Integration, Recipient: n.To.To})
-			}
+	// A notice stays in its wedding until its event is in the log, so reading them in this order misses none.
+	if updates, err = d.createdFor(ctx, w, ev); err != nil {
+		return nil, err
+	}
+	if len(w.Unsettled) > 0 {
+		w.BringUpToDate(d.Weddings.Directory(), d.Now().Add(settledWithin))
+	}
+	for _, n := range w.Notices {
+		isCreated := func(dl *event.Delivery) bool { return dl.ID == deliveryID(w, n) }
+		if n.News != nil && includes(n.News.Causes, ev) && !slices.ContainsFunc(updates, isCreated) {
+			updates = append(updates, &event.Delivery{Channel: keeper.ChannelOf(event.RemindersChannel, w.ID), Integration: n.To.Integration, Recipient: n.To.To})
 		}
 	}
 	return updates, nil

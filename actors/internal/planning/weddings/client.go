@@ -87,6 +87,9 @@ func (c *Client) WorkedBy(owner string) []*wedding.Entry { return c.s.Index.Work
 // Lookup returns a wedding's index entry from memory, or nil. The entry may be a moment behind the wedding.
 func (c *Client) Lookup(id string) *wedding.Entry { return c.s.Index.Lookup(id) }
 
+// OfCouple returns the index entries of the weddings that a couple's ID can mean. Like those of Lookup, they may be a moment behind.
+func (c *Client) OfCouple(id string) []*wedding.Entry { return c.s.Index.OfCouple(id) }
+
 // Watch calls changed when a wedding that has this ID as its key may have changed, until stop is called. Aliases are not
 // followed. A call can be lost while the log is unavailable. changed must not block.
 func (c *Client) Watch(id string, changed func()) (stop func()) {

@@ -90,25 +90,6 @@ func AddFact(s *Statement, name, value string) {
 	s.Facts = append(s.Facts, event.Fact{Name: name, Value: value, Stamp: s.Stamp})
 }
 
-// ForSibling returns the cancellation in a statement as one about another of its couple's weddings, or nil if it has
-// none, names a wedding, or comes from a supplier.
-func (s *Statement) ForSibling(name event.WeddingName) *Statement {
-	cancels := slices.Contains(s.Facts, event.Fact{Name: Status, Value: Cancelled, Stamp: s.Stamp})
-	names := s.Named()
-	if !cancels || len(names) > 1 || names[0].Kind != event.CoupleID {
-		return nil
-	}
-	if s.Author != nil && s.Author.Couple() != names[0].ID {
-		return nil
-	}
-	sibling := &Statement{
-		IDs: []string{name.ID}, Names: []event.WeddingName{name}, Stamp: s.Stamp,
-		Event: s.Event, Source: s.Source, Quiet: s.Quiet,
-	}
-	AddFact(sibling, Status, Cancelled)
-	return sibling
-}
-
 // Disputes reports whether the statement has a fact that its source does not own.
 func (s *Statement) Disputes() bool {
 	return slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return Disputes(s, f) })

@@ -28,7 +28,8 @@ func WeddingURL(id string) string { return WeddingPath + url.PathEscape(id) }
 
 // WeddingLink returns the URL of a wedding's page, or "" if the visitor cannot open it.
 func (v *Visit) WeddingLink(id string) string {
-	if !v.SeesWeddings() || !v.KnowsWedding(id) {
+	id = v.LinkedID(id)
+	if id == "" || !v.SeesWeddings() {
 		return ""
 	}
 	return WeddingURL(id)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
@@ -47,8 +48,9 @@ type Finder interface {
 	Entries(ctx context.Context) ([]*wedding.Entry, error)
 	// Entry returns nil if there is no such wedding.
 	Entry(id string) *wedding.Entry
-	// ResolveID replaces an ID that an agency has chosen with the stored one.
-	ResolveID(ctx context.Context, id *string) error
+	// ResolveID replaces an ID that an agency has chosen with the stored one. It returns an *event.FieldError if an ID of the
+	// given kind could mean two weddings.
+	ResolveID(ctx context.Context, id *string, kind event.IDKind) error
 }
 
 // Patcher changes a wedding's facts.

@@ -95,7 +95,7 @@ func (im *importer) previewTable(ctx context.Context, t *weddings.Table, mistake
 	for _, r := range t.Rows {
 		report.Weddings = append(report.Weddings, &ImportedRow{
 			Line: r.Line, ID: r.ID, Facts: r.Facts, cells: r.Changes(), suppliers: t.Suppliers[r.Line], addresses: t.CoupleEmails[r.Line], uid: t.UIDs[r.Line],
-			kind: im.kindOf(r.ID),
+			hasID: r.ID != "", kind: im.kindOf(r.ID),
 		})
 	}
 	if len(t.Suppliers) > 0 && im.planner {

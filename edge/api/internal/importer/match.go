@@ -121,7 +121,10 @@ func (im *importer) ask(r *ImportedRow, q ImportQuestion) string {
 
 // resolveRow replaces a row's ID with the one that the file means by it.
 func (im *importer) resolveRow(ctx context.Context, r *ImportedRow) error {
-	if err := im.ResolveID(ctx, &r.ID); err != nil || r.kind == event.BareID {
+	if !r.hasID {
+		return nil
+	}
+	if err := im.ResolveID(ctx, &r.ID, r.kind); err != nil || r.kind == event.BareID {
 		return err
 	}
 	switch found, _, err := im.ReadWedding(ctx, r.ID); {
@@ -134,7 +137,7 @@ func (im *importer) resolveRow(ctx context.Context, r *ImportedRow) error {
 	default:
 		r.ID = weddingid.OfCouple(r.ID, r.Couple, found, im.Weddings.Lookup)
 	}
-	return im.ResolveID(ctx, &r.ID) // an agency creates weddings under its own IDs
+	return im.ResolveID(ctx, &r.ID, r.kind) // an agency creates weddings under its own IDs
 }
 
 // kindOf returns the kind of an ID in the file, according to the title of its column.

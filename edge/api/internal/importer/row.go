@@ -46,6 +46,7 @@ type ImportedRow struct {
 	status       string   // the wedding's, after the import
 
 	cells     wedding.Changes // after compare, only those to apply
+	hasID     bool            // the ID is from the file
 	kind      event.IDKind    // of the ID in the file
 	suppliers []weddings.Supplier
 	uid       string   // of a calendar's entry
@@ -95,7 +96,11 @@ func checksum(value string) string {
 // compare finds out what importing a row would do.
 func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	r.Action = ImportNone
-	if err := im.resolveRow(ctx, r); err != nil {
+	err := im.resolveRow(ctx, r)
+	if ambiguous, ok := errors.AsType[*event.FieldError](err); ok {
+		r.mistake = ambiguous.Reason
+		return nil
+	} else if err != nil {
 		return err
 	}
 	w, viewer, err := im.ReadWedding(ctx, r.ID)

@@ -78,8 +78,6 @@ type Validator interface {
 	ReadFacts(changes wedding.Changes) (wedding.Changes, error)
 	// ItemChanges returns the changes that set the given fields of items, and remove the items that are nil.
 	ItemChanges(w *wedding.Wedding, items map[string]Fields) (wedding.Changes, error)
-	// CheckSameCouple fails if the changes seem to be for a new wedding whose number is another couple's.
-	CheckSameCouple(w *wedding.Wedding, id string, changes wedding.Changes) error
 }
 
 // People changes a wedding's participants and its couple's addresses.

@@ -219,7 +219,7 @@ func (m *mirror) patch(ctx context.Context, facts *netChange, items []*netChange
 		now := m.Now()
 		e.Together, e.OneOfMany, e.Joining = true, m.OneOfMany, joining
 		e.Silent = m.Quiet || w.Over(now) && moved.Over(now)
-		return m.CheckSameCouple(w, m.Wedding, given)
+		return nil
 	})
 }
 

@@ -1,0 +1,86 @@
+package gate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// chooseWedding adds a weddingId to an update that names only a couple with several weddings, and returns its new statement. If the
+// update does not identify one of them, it also returns that problem, and the ID is that of the wedding that is to show it.
+func (g *Gate) chooseWedding(ev *event.Event, st *facts.Statement) (_ *facts.Statement, problem string) {
+	couple := st.Named()[0]
+	if couple.Kind != event.CoupleID {
+		return st, ""
+	}
+	all := g.Weddings.Index.OfCouple(couple.ID)
+	if len(all) < 2 {
+		return st, ""
+	}
+	all = collect.Filter(all, func(e *wedding.Entry) bool { return e.WeddingID != "" && e.Admits(st.Author) })
+	if len(all) == 0 {
+		return st, ""
+	}
+	var payload wedding.Payload
+	_ = event.Decode(ev.Payload, &payload) // an accepted payload is an object
+	meant := g.identified(all, cluesIn(ev.Type, payload, st))
+	if len(meant) != 1 && st.IsEmpty() {
+		return st, ""
+	}
+	if len(meant) != 1 {
+		ids := collect.Map(all, func(e *wedding.Entry) string { return fmt.Sprintf("%q", e.WeddingID) })
+		problem = fmt.Sprintf("%s does not say which wedding of couple %q it means; add the weddingId %s", ev.Type, couple.ID, strings.Join(ids, " or "))
+	}
+	payload["weddingId"], _ = event.Encode(append(meant, all...)[0].WeddingID) // text cannot fail
+	ev.Payload, _ = event.Encode(payload)                                      // every value is valid JSON
+	if ev.Author == nil {
+		ev.Author = st.Author // only an event that names no wedding takes its author from its channel
+	}
+	return cmp.Or(g.Weddings.Statement(ev), st), problem
+}
+
+// A clue reports whether a wedding has a value that an update repeats.
+type clue func(*wedding.Entry) bool
+
+// cluesIn returns the clues in an update. The new date of a wedding that moves is none.
+func cluesIn(eventType string, payload wedding.Payload, st *facts.Statement) (clues []clue) {
+	text := func(field string) (value string) {
+		_ = event.Decode(payload[field], &value) // anything but a text says nothing
+		return value
+	}
+	start := text("previousCeremonyTime")
+	if start == "" && eventType != adapter.TypeWeddingDateChanged {
+		start = cmp.Or(text("ceremonyTime"), text("weddingDate"))
+	}
+	if moment, invalid := event.ReadMoment(start); invalid == nil {
+		clues = append(clues,
+			func(e *wedding.Entry) bool { return e.Day() == facts.DateOf(moment.Text) },
+			func(e *wedding.Entry) bool { return facts.ParseMoment(e.Start).Equal(moment.Time) })
+	}
+	if place := cmp.Or(st.Values()[facts.Place], text("venue")); place != "" {
+		clues = append(clues, func(e *wedding.Entry) bool { return e.Place == facts.Hash(place) })
+	}
+	return clues
+}
+
+// identified returns the weddings that agree with every clue that fits any of them. Of several, those that are over drop out.
+func (g *Gate) identified(all []*wedding.Entry, clues []clue) []*wedding.Entry {
+	left := all
+	for _, fits := range clues {
+		if slices.ContainsFunc(all, fits) {
+			left = collect.Filter(left, fits)
+		}
+	}
+	if len(left) > 1 {
+		now := g.Weddings.Now()
+		left = collect.Filter(left, func(e *wedding.Entry) bool { return e.OnOrAfter(now) })
+	}
+	return left
+}
