@@ -39,6 +39,7 @@ func (n *node) simulated(id string, sim vendors.Vendor, change func(*event.Integ
 		n.t.Fatal(err)
 	}
 	change(&in, settings)
+	in.Everybody = len(in.Owner) == 0
 	var err error
 	if in.Settings, err = json.Marshal(settings); err != nil {
 		n.t.Fatal(err)

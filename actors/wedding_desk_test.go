@@ -32,7 +32,7 @@ func (n *node) desk(pattern string, targets ...event.Target) *desk {
 	server := httptest.NewServer(d)
 	n.t.Cleanup(server.Close)
 	settings := json.RawMessage(fmt.Sprintf(`{"url":%q,"signature":"none"}`, server.URL))
-	if _, err := n.registry.Put(n.t.Context(), event.Integration{ID: "desk", Vendor: "webhook", Category: event.VenueManagement, Settings: settings}); err != nil {
+	if _, err := n.registry.Put(n.t.Context(), event.Integration{ID: "desk", Vendor: "webhook", Category: event.VenueManagement, Everybody: true, Settings: settings}); err != nil {
 		n.t.Fatal(err)
 	}
 	targets = append(targets, event.Target{})[:1]

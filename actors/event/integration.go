@@ -68,9 +68,11 @@ type Integration struct {
 	// ChargedTo is the tenant whose key stored the integration, if Owner has more variables than that key. It keeps
 	// an owner from escaping the limits by adding variables. See Tenant.
 	ChargedTo string `json:"chargedTo,omitempty"`
-	// Everybody confirms that an integration without an owner should receive the events of all owners. Older
-	// integrations without an owner receive them even if it is not set.
+	// Everybody confirms that an integration without an owner should receive the events of all owners. A system that has
+	// neither receives them too, but its webhooks change no wedding, and the API creates no such system.
 	Everybody bool `json:"everybody,omitempty"`
+	// Unencrypted confirms that the integration may call a public address without TLS.
+	Unencrypted bool `json:"unencrypted,omitempty"`
 	// Account is the ID of another integration whose settings and secrets this one shares. This integration keeps
 	// its own recipient, language and time zone.
 	Account  string          `json:"account,omitempty"`

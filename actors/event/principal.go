@@ -56,6 +56,11 @@ func OwnerOfTenant(tenant string) map[string]string {
 	return owner
 }
 
+// BuiltInVars returns the owner variables that exist without a mapping that captures them.
+func BuiltInVars() []string {
+	return []string{"supplierId", "coupleId", "weddingId", AgencyVar, "venueId"}
+}
+
 // IsCoupleVar reports whether an owner variable names a couple or their wedding.
 func IsCoupleVar(name string) bool { return name == "coupleId" || name == "weddingId" }
 

@@ -11,21 +11,23 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
-// Setup says whom messages reach. [*registry.Registry] implements it.
+// Setup says whom messages reach, and which systems lack an owner. [*registry.Registry] implements it.
 type Setup interface {
 	Settings() *registry.Settings
 	ReachesPerson(owner map[string]string) bool
 	ReachesPlanner(agency string) bool
 	Unshared() (mappings []string)
+	Ownerless() (integrations []string)
 }
 
 // addMissingSettings adds the settings without which suppliers cannot answer their messages, or no planner gets the answers.
-// It also adds the mappings that lack shared.
+// It also adds the mappings that lack shared, and the systems that lack an owner.
 func (x *Finder) addMissingSettings(ctx context.Context, f *alerts.Facts) {
 	if x.cfg.Setup == nil {
 		return
 	}
 	f.Unshared = x.cfg.Setup.Unshared()
+	f.Missing.Owners = x.cfg.Setup.Ownerless()
 	for _, agency := range x.messagingAgencies(ctx, f) {
 		f.Missing.URL = x.cfg.Setup.Settings().URL == ""
 		switch {

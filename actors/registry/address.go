@@ -9,11 +9,13 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 )
 
 // A secret is sent only to the address that it was entered for. If an integration's address changes, the registry
@@ -21,18 +23,13 @@ import (
 // the secrets are entered again. Signing secrets are never transmitted, so they remain valid.
 
 // Callable is like Connection, for callers that will contact the vendor. It also returns an *adapter.SettingsError
-// if the secrets were entered for a different address, or if TLS is required and the address does not use it.
+// if the secrets were entered for a different address.
 func (e *Entry) Callable() (adapter.Connection, error) {
 	conn, err := e.Connection()
 	if err != nil {
 		return nil, err
 	}
 	var problems []adapter.Problem
-	if e.index.config.RequireTLS {
-		for _, to := range e.Plain() {
-			problems = append(problems, adapter.Problem{Field: "settings", Reason: "point to " + to + ", which does not use TLS; delivery.requireTLS forbids that"})
-		}
-	}
 	called := e.complete(e.Integration)
 	if entered := called.SecretsFor; len(entered) > 0 {
 		secrets, err := e.secrets()
@@ -55,18 +52,34 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 }
 
 // Plain returns the vendor addresses that are called without TLS, except loopback addresses.
-func (e *Entry) Plain() (all []string) {
+func (e *Entry) Plain() []string {
 	called := e.complete(e.Integration)
-	for _, to := range addresses(&called) {
+	return plainAddresses(&called, func(host string) bool { return !isLoopback(host) })
+}
+
+// Exposed returns the public addresses that an integration's own settings call without TLS.
+func Exposed(in *event.Integration) []string { return plainAddresses(in, isPublic) }
+
+// plainAddresses returns the addresses without TLS on the wanted hosts.
+func plainAddresses(in *event.Integration, wanted func(host string) bool) []string {
+	return collect.Filter(addresses(in), func(to string) bool {
 		u, err := url.Parse(to)
-		if err != nil || !slices.Contains([]string{"http", "smtp", "imap"}, u.Scheme) {
-			continue
-		}
-		if addr, err := netip.ParseAddr(u.Hostname()); u.Hostname() != "localhost" && (err != nil || !addr.IsLoopback()) {
-			all = append(all, to)
-		}
+		return err == nil && slices.Contains([]string{"http", "smtp", "imap"}, u.Scheme) && wanted(u.Hostname())
+	})
+}
+
+func isLoopback(host string) bool {
+	addr, err := netip.ParseAddr(host)
+	return host == "localhost" || err == nil && addr.IsLoopback()
+}
+
+// isPublic reports whether a host may be on the internet. It resolves no name, because the result could change later.
+func isPublic(host string) bool {
+	if addr, err := netip.ParseAddr(host); err == nil {
+		return addr.IsGlobalUnicast() && !addr.IsPrivate()
 	}
-	return all
+	domain := path.Ext(strings.TrimSuffix(host, "."))
+	return !slices.Contains([]string{"", ".localhost", ".local", ".internal"}, domain)
 }
 
 // Host identifies the servers that the integration calls. Integrations with the same result usually fail together.

@@ -54,6 +54,7 @@ type slot struct {
 	account         string // ID of the account that it shares, if any
 	vendor          string
 	pausedBySystem  bool
+	lacksOwner      bool
 	tenant          tenantID
 	// entry caches the decoded integration for as long as something else, such as its actor, references it. The
 	// pointer is weak so that idle integrations use no memory for it.
@@ -154,6 +155,7 @@ func (x *index) putIntegration(in event.Integration, data []byte) bool {
 	x.setAccount(s, in.Account)
 	x.suppliers.setIntegration(s.id, &in)
 	s.pausedBySystem = in.Paused != nil && !in.Paused.Wanted()
+	s.lacksOwner = LacksOwner(&in)
 	s.tenant, s.vendor = idOfTenant(in.Tenant()), cmp.Or(x.names[in.Vendor], in.Vendor)
 	if s.data, s.revision = data, in.Revision; in.OldSecretsEnd.IsZero() {
 		delete(x.secretExpiries, in.ID)

@@ -2,11 +2,12 @@ package alerts
 
 import "strings"
 
-// MissingSettings has the settings that are missing although suppliers get messages.
+// MissingSettings has the settings that are missing although suppliers get messages or events.
 type MissingSettings struct {
 	URL      bool     // the public address
 	Planner  bool     // an address at which the installation's planner can be reached
 	Agencies []string // those whose planners cannot be reached
+	Owners   []string // the systems that have neither an owner nor "everybody: true"
 }
 
 func (m MissingSettings) incidents() (all []Incident) {
@@ -27,6 +28,12 @@ func (m MissingSettings) incidents() (all []Incident) {
 		all = append(all, Incident{
 			ID: "setup:agencies", Kind: Setup, What: "Some agencies' planners have been unreachable", was: "some agencies' planners were unreachable",
 			Effect: unheard + "set plannerEmail or plannerMobile for " + firstNames(m.Agencies),
+		})
+	}
+	if len(m.Owners) > 0 {
+		all = append(all, Incident{
+			ID: "setup:owners", Kind: Setup, What: "Some systems have had no owner", was: "some systems had no owner",
+			Effect: "they can receive every supplier's events, and their webhooks change no wedding; set owner or everybody: true for " + firstNames(m.Owners),
 		})
 	}
 	return all

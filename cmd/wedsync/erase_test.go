@@ -24,7 +24,7 @@ func TestEraseWithoutClickHouse(t *testing.T) {
 	d := newBench(t)
 	season := d.manifest(`
 integrations:
-  - {id: studio, vendor: studiocloud, settings: {url: "https://crm.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
+  - {id: studio, vendor: studiocloud, everybody: true, settings: {url: "https://crm.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
 mappings:
   - {id: all, pattern: "couple:updates:*", targets: [{integration: studio}]}
 `)
@@ -94,7 +94,7 @@ func TestEraseFindsEveryMention(t *testing.T) {
 	d := newBench(t)
 	d.do("apply", "--yes", "-f", d.manifest(`
 integrations:
-  - {id: studio, vendor: studiocloud, settings: {url: "https://crm.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
+  - {id: studio, vendor: studiocloud, everybody: true, settings: {url: "https://crm.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
   - {id: own, vendor: studiocloud, owner: {coupleId: c9}, settings: {url: "https://crm.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
 mappings:
   - {id: all, pattern: "supplier:*", targets: [{integration: studio}]}

@@ -38,7 +38,7 @@ func TestMasterKeyRotation(t *testing.T) {
 	}
 	defer func() { _ = n.Close() }()
 	season := filepath.Join(t.TempDir(), "season.yaml")
-	text := "integrations:\n  - id: crm\n    vendor: studiocloud\n    settings: {url: https://crm.example.com/x}\n    secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}\n"
+	text := "integrations:\n  - id: crm\n    vendor: studiocloud\n    everybody: true\n    settings: {url: https://crm.example.com/x}\n    secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}\n"
 	if err := os.WriteFile(season, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +162,7 @@ func TestLostMasterKeyIsRefused(t *testing.T) {
 	c := testConfig(t)
 	path := filepath.Join(c.Data, node.MasterKeyFile)
 	n := startNode(t, c)
-	in := event.Integration{ID: "cake", Vendor: "studiocloud", Settings: json.RawMessage(`{"url":"https://cake.example.com/x"}`)}
+	in := event.Integration{ID: "cake", Vendor: "studiocloud", Everybody: true, Settings: json.RawMessage(`{"url":"https://cake.example.com/x"}`)}
 	if _, err := n.Registry.Put(t.Context(), in); err != nil {
 		t.Fatal(err)
 	}

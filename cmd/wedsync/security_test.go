@@ -216,25 +216,12 @@ mappings:
 	}
 }
 
-// The optional strict settings apply to the API, the admin page and WebSocket clients.
+// The optional strict settings apply to the admin page and WebSocket clients.
 func TestStricterSettings(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
-	c.API.RequireOwner, c.API.SessionIdle, c.WS.MaxTokenAge, c.Delivery.RequireTLS = true, time.Nanosecond, time.Hour, true
+	c.API.SessionIdle, c.WS.MaxTokenAge = time.Nanosecond, time.Hour
 	d := &desk{t: t, node: startNode(t, c)}
-	key := cli.ReadKey(c.Data + "/" + node.APIKeyFile)
-	header := func() http.Header { return http.Header{"Authorization": {"Bearer " + key}} }
-	if status, answer := d.asks(http.MethodPut, "/api/integrations/chat", "", "application/json", `{"vendor":"slack"}`, header()); status != http.StatusUnprocessableEntity || !strings.Contains(answer, "integration_invalid") {
-		t.Errorf("an integration without an owner: %d %s", status, answer)
-	}
-	// The integration is disabled, so nothing calls it. The API still reports why it could not work.
-	d.do("apply", "--yes", "-f", d.manifest(`
-integrations:
-  - {id: plain, vendor: eventplanning, everybody: true, disabled: true, settings: {url: "http://plans.example.com/x"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
-`))
-	if out := d.do("integrations", "show", "plain"); !strings.Contains(out, "delivery.requireTLS") {
-		t.Errorf("an integration without TLS is shown as %s", out)
-	}
 	if status, _ := d.asks(http.MethodGet, "/admin/channels", "", "", "", d.signedIn()); status != http.StatusSeeOther {
 		t.Errorf("an idle session: %d", status)
 	}

@@ -19,7 +19,7 @@ func TestStrangersCostLittle(t *testing.T) {
 	d := newBench(t)
 	d.do("apply", "--yes", "-f", d.manifest(`
 integrations:
-  - {id: hall, vendor: venuemaster, settings: {url: "https://venue.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw, webhook: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
+  - {id: hall, vendor: venuemaster, everybody: true, settings: {url: "https://venue.example.com/hooks"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw, webhook: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
 `))
 	addr := strings.TrimPrefix(d.node.URL(), "http://")
 	open := func(request string, then []byte) (net.Conn, *bufio.Reader) {

@@ -84,7 +84,7 @@ func TestViewsOfWeddings(t *testing.T) {
 	vendor := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer vendor.Close()
 	must(o.node.Registry.Put(t.Context(), event.Integration{
-		ID: "archive", Vendor: "webhook", Category: event.VenueManagement, Settings: fmt.Appendf(nil, `{"url":%q,"signature":"none"}`, vendor.URL),
+		ID: "archive", Vendor: "webhook", Category: event.VenueManagement, Everybody: true, Settings: fmt.Appendf(nil, `{"url":%q,"signature":"none"}`, vendor.URL),
 	}))
 	must(o.node.Registry.PutMapping(t.Context(), event.Mapping{ID: "archive", Pattern: "couple:updates:*", Targets: []event.Target{{Integration: "archive"}}}))
 	must(o.PatchWedding(t.Context(), "wed_1", api.WeddingChanges{Start: day(4)}, api.PatchOptions{}))

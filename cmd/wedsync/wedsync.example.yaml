@@ -49,8 +49,6 @@ api:
   # The admin API key (Authorization: Bearer ...). Empty: a key is generated on first start and saved in
   # <data>/api.key, where the wedsync command finds it.
   key: ""
-  # Require "everybody: true" on an integration that has no owner. Existing integrations are not affected.
-  requireOwner: false
   # Idle timeout for admin page sessions. A page with live updates counts as activity each time it connects. 0s:
   # every session lasts twelve hours.
   sessionIdle: 0s
@@ -290,9 +288,6 @@ delivery:
   proxy: ""
   # Hosts that are called without the proxy, such as mail.example.com or 10.1.2.3. A name includes its subdomains.
   proxyBypass: []
-  # Require TLS for all vendors except those on this machine. Deliveries to an http:// URL, or to a mail server
-  # with "tls: none", stay pending until you change the address.
-  requireTLS: false
 
 # Limits for each owner (a supplier, a couple or an agency), so that one owner cannot exhaust what all of them share.
 # Integrations without an owner are exempt. See docs/reference/limits.md.

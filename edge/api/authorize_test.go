@@ -9,7 +9,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -87,26 +86,5 @@ func TestChannelRestrictedKeys(t *testing.T) {
 		if a := n.do(t, method, path, `{"vendor":"slack","settings":{"channel":"#mine"}}`, shop...); a.code(t) != problem.IntegrationInvalid {
 			t.Errorf("%s %s: %d %s", method, path, a.status, a.body)
 		}
-	}
-}
-
-// With RequireOwner, omitting the owner does not create an integration that gets all events.
-func TestRequireOwner(t *testing.T) {
-	t.Parallel()
-	n := start(t, func(c *api.Config) { c.RequireOwner = true })
-	for body, status := range map[string]int{
-		`{"vendor":"slack","settings":{"channel":"#a"}}`:                                             422,
-		`{"vendor":"slack","settings":{"channel":"#a"},"everybody":true}`:                            201,
-		`{"vendor":"slack","settings":{"channel":"#a"},"owner":{"supplierId":"1"}}`:                  201,
-		`{"vendor":"slack","settings":{"channel":"#a"},"owner":{"supplierId":"1"},"everybody":true}`: 422,
-	} {
-		if a := n.do(t, "POST", "/api/integrations", body); a.status != status {
-			t.Errorf("%s: %d %s", body, a.status, a.body)
-		}
-	}
-	_, err := n.registry.Put(t.Context(), event.Integration{ID: "old", Vendor: "slack", Settings: json.RawMessage(`{"channel":"#a"}`)})
-	must(t, err)
-	if a := n.do(t, "PUT", "/api/integrations/old", `{"vendor":"slack","settings":{"channel":"#b"}}`); a.status != 200 {
-		t.Errorf("one from before: %d %s", a.status, a.body)
 	}
 }

@@ -50,7 +50,7 @@ func (a *API) checkConfiguration(ctx context.Context, in *checkInput) (*body[che
 	for i := range in.Body.Integrations {
 		wanted := &in.Body.Integrations[i]
 		beside[i] = wanted.event(wanted.ID)
-		note("integration", wanted.ID, a.checkIntegration(ctx, beside[i], in.Body.Secrets[wanted.ID]))
+		note("integration", wanted.ID, a.checkIntegration(ctx, beside[i], in.Body.Secrets[wanted.ID], in.Body.Mappings))
 	}
 	for i := range in.Body.Mappings {
 		m := in.Body.Mappings[i].event(in.Body.Mappings[i].ID)
@@ -59,8 +59,8 @@ func (a *API) checkConfiguration(ctx context.Context, in *checkInput) (*body[che
 	return &body[checkReport]{out}, nil
 }
 
-// checkIntegration returns the error that put-integration and set-secrets would return.
-func (a *API) checkIntegration(ctx context.Context, in event.Integration, secrets map[string]event.Secret) error {
+// checkIntegration returns the error that put-integration and set-secrets would return if the mappings in beside were stored.
+func (a *API) checkIntegration(ctx context.Context, in event.Integration, secrets map[string]event.Secret, beside []mapping) error {
 	c := callerOf(ctx)
 	if err := allow(c.Caller, access.IntegrationsWrite); err != nil {
 		return err
@@ -79,7 +79,7 @@ func (a *API) checkIntegration(ctx context.Context, in event.Integration, secret
 	if err := a.checkSecretsRedirect(c, in.ID, secrets); err != nil {
 		return err
 	}
-	return a.cfg.Mappings.Check(in, secrets)
+	return cmp.Or(a.cfg.Mappings.Check(in, secrets), a.checkExposure(c, &in, beside))
 }
 
 // mayPut is like checkPut, but also returns an error if the caller cannot store an integration under the id. A

@@ -222,8 +222,6 @@ type Config struct {
 	Keys Keys
 	// Insecure disables authentication, so that every caller can do everything. Use it only for development.
 	Insecure bool
-	// RequireOwner rejects an integration that has no owner and does not set everybody.
-	RequireOwner bool
 	// Limits holds the node's Timeout, ParkLimit and WebhooksPerHour, which an owner cannot exceed. The defaults
 	// are 30 s, 48 h and 1000.
 	Limits event.Limits

@@ -28,7 +28,8 @@ type integration struct {
 	Vendor        string            `json:"vendor" doc:"See /api/vendors. Cannot be changed."`
 	Category      event.Category    `json:"category,omitempty" doc:"Defaults to the vendor's category. Required if the vendor has none: a built-in category or a name of your own, such as florist, of up to 64 characters from a-z 0-9 and -."`
 	Owner         map[string]string `json:"owner,omitempty" minProperties:"1" doc:"Such as supplierId=42. The integration gets no events whose channel or payload names a different owner."`
-	Everybody     bool              `json:"everybody,omitempty" doc:"True if the integration has no owner and gets all owners' events. With api.requireOwner, an integration without an owner must set this."`
+	Everybody     bool              `json:"everybody,omitempty" doc:"True if the integration has no owner and gets all owners' events. A system without an owner must set this; an account for email, SMS, WhatsApp or Slack need not."`
+	Unencrypted   bool              `json:"unencrypted,omitempty" doc:"True if the integration may call a public address without TLS. Without it, such an address is refused unless the integration already has it."`
 	Account       string            `json:"account,omitempty" doc:"The id of another integration with the same vendor, whose settings and secrets this one shares. This integration then sets only to and language."`
 	Settings      json.RawMessage   `json:"settings,omitempty" doc:"An object. See /api/vendors for each vendor's fields."`
 	Channel       string            `json:"channel,omitempty" doc:"The channel that incoming webhooks are published on, such as couple:{coupleId}."`
@@ -51,7 +52,7 @@ func (a *API) view(e *registry.Entry) integration {
 	problems, warnings := diagnose(e)
 	return integration{
 		V: in.V, ID: in.ID, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
-		Channel: in.Channel, Limits: in.Limits, Disabled: in.Disabled, Paused: in.Paused, Revision: e.Revision,
+		Channel: in.Channel, Limits: in.Limits, Unencrypted: in.Unencrypted, Disabled: in.Disabled, Paused: in.Paused, Revision: e.Revision,
 		Problems: problems, Warnings: warnings, Contact: a.cfg.Contacts.OfIntegration(&in), ownerName: a.cfg.Contacts.NameOf(in.Owner),
 	}
 }
@@ -60,7 +61,7 @@ func (a *API) view(e *registry.Entry) integration {
 func (in *integration) event(id string) event.Integration {
 	return event.Integration{
 		ID: id, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
-		Channel: in.Channel, Limits: in.Limits, Disabled: in.Disabled, Paused: in.Paused, Revision: in.Revision,
+		Channel: in.Channel, Limits: in.Limits, Unencrypted: in.Unencrypted, Disabled: in.Disabled, Paused: in.Paused, Revision: in.Revision,
 	}
 }
 
@@ -252,17 +253,6 @@ func (a *API) storeIntegration(ctx context.Context, id string, b *integration) (
 	return &tagged[integration]{etag(stored.Revision), a.viewWithSecretNames(e)}, nil
 }
 
-// checkOwnerChosen enforces Config.RequireOwner. Integrations that are already stored without an owner are exempt.
-func (a *API) checkOwnerChosen(in *event.Integration) error {
-	if !a.cfg.RequireOwner || in.Everybody || len(in.Owner) > 0 {
-		return nil
-	}
-	if e, ok := a.cfg.Integrations.Lookup(in.ID); ok && len(e.Integration.Owner) == 0 && !e.Integration.Everybody {
-		return nil
-	}
-	return problem.New(problem.IntegrationInvalid, `owner: required; set it, such as {"supplierId":"42"}, or set "everybody":true to receive all owners' events`)
-}
-
 // admit sets the owner of an integration that the caller wants to store, and checks that the caller may store it.
 func (a *API) admit(c caller, in *event.Integration) error {
 	if err := assignOwner(c, in); err != nil {
@@ -275,7 +265,7 @@ func (a *API) admit(c caller, in *event.Integration) error {
 		return problem.New(problem.IntegrationInvalid, "%s is an address that its owner has verified, so only she can change it, in her portal", in.ID)
 	}
 	a.chargeIntegration(c, in)
-	return cmp.Or(a.checkCeilings(c, in), a.checkOwnerChosen(in), a.checkOwnerNames(in), a.checkRedirect(c, *in))
+	return cmp.Or(a.checkCeilings(c, in), a.checkRedirect(c, *in))
 }
 
 // put stores an integration, and keeps an existing pause unless the request sets one. If the request has no
@@ -294,6 +284,9 @@ func (a *API) put(ctx context.Context, in event.Integration) (event.Integration,
 			if pause == nil {
 				in.Paused = e.Copy().Paused
 			}
+		}
+		if err := a.checkExposure(callerOf(ctx), &in, nil); err != nil {
+			return in, err
 		}
 		stored, err := a.cfg.Integrations.Put(ctx, in)
 		if !errors.Is(err, registry.ErrConflict) {

@@ -105,10 +105,10 @@ func TestIntegrationsRefused(t *testing.T) {
 		{"PUT", "/api/integrations/health", crm, problem.FieldInvalid, 422, "health"},
 		{"PUT", "/api/integrations/x", `{"vendor":"nobody"}`, problem.IntegrationInvalid, 422, "nobody"},
 		{"PUT", "/api/integrations/x", `{}`, problem.FieldInvalid, 422, "vendor"},
-		{"PUT", "/api/integrations/x", `{"vendor":"studiocloud","settings":{"url":"ftp://x"}}`, problem.IntegrationInvalid, 422, "settings.url"},
+		{"PUT", "/api/integrations/x", `{"vendor":"studiocloud","everybody":true,"settings":{"url":"ftp://x"}}`, problem.IntegrationInvalid, 422, "settings.url"},
 		{"PUT", "/api/integrations/x", `{"vendor":"studiocloud","setings":{}}`, problem.FieldInvalid, 422, "setings"},
 		{"PUT", "/api/integrations/x", `{"vendor":"studiocloud","id":"y","settings":{"url":"https://x.example"}}`, problem.FieldInvalid, 422, "y"},
-		{"PUT", "/api/integrations/x", `{"vendor":"studiocloud","settings":{"url":"https://x.example"},"channel":"a:*"}`, problem.IntegrationInvalid, 422, "channel"},
+		{"PUT", "/api/integrations/x", `{"vendor":"studiocloud","everybody":true,"settings":{"url":"https://x.example"},"channel":"a:*"}`, problem.IntegrationInvalid, 422, "channel"},
 		{"PUT", "/api/integrations/x", `{"vendor":`, problem.JSONMalformed, 400, "body"},
 		{"PUT", "/api/integrations/x", ``, problem.JSONMalformed, 400, "required"},
 		{"PUT", "/api/integrations/x", `{"vendor":"` + strings.Repeat("x", 2<<20) + `"}`, problem.BodyTooLarge, 413, "too large"},
@@ -152,7 +152,7 @@ func TestIntegrationsRefused(t *testing.T) {
 	if ids := n.registry.Integrations(); len(ids) != 1 {
 		t.Errorf("%d integrations", len(ids))
 	}
-	bad := n.do(t, "PUT", "/api/integrations/x", `{"vendor":"studiocloud","settings":{"url":"ftp://x","more":1}}`)
+	bad := n.do(t, "PUT", "/api/integrations/x", `{"vendor":"studiocloud","everybody":true,"settings":{"url":"ftp://x","more":1}}`)
 	if p := bad.problem(t); len(p.Errors) != 2 || p.Errors[0].Field == "" || p.Errors[0].Reason == "" {
 		t.Errorf("not every field is named: %s", bad.body)
 	}
@@ -188,7 +188,7 @@ func TestLists(t *testing.T) {
 	}
 	for i := range 5 {
 		vendor := []string{"studiocloud", "venuemaster"}[i%2]
-		into[integration](t, n.do(t, "PUT", fmt.Sprintf("/api/integrations/i%d", i), `{"vendor":"`+vendor+`","settings":{"url":"https://x.example"}}`))
+		into[integration](t, n.do(t, "PUT", fmt.Sprintf("/api/integrations/i%d", i), `{"vendor":"`+vendor+`","everybody":true,"settings":{"url":"https://x.example"}}`))
 		m := n.do(t, "PUT", fmt.Sprintf("/api/mappings/m%d", i), fmt.Sprintf(`{"pattern":"a:%d","types":["a.b"],"targets":[{"category":"venue-management"},{"integration":"i%d"}]}`, i, i))
 		if got := into[event.Mapping](t, m); got.ID != fmt.Sprintf("m%d", i) || len(got.Targets) != 2 || m.header.Get("ETag") == "" {
 			t.Errorf("mapping: %s", m.body)

@@ -2,9 +2,7 @@ package api
 
 import (
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/eventtypes"
@@ -13,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Users choose the names of event types, categories and owner variables, so an unknown name is valid. But one that is a typo away
+// Users choose the names of event types and categories, so an unknown name is valid. But one that is a typo away
 // from a known name is refused, unless something else in the installation has that name.
 
 // checkMappingNames returns a problem if a mapping misspells a type or a category, or waits on a system channel for events that
@@ -60,18 +58,4 @@ func (a *API) misspelledCategories(m *event.Mapping, beside []event.Integration)
 		}
 	}
 	return wrong
-}
-
-// checkOwnerNames returns a problem if an integration misspells an owner variable. No event would name a different owner by that
-// variable, so the integration would receive the events of all owners.
-func (a *API) checkOwnerNames(in *event.Integration) error {
-	for _, name := range slices.Sorted(maps.Keys(in.Owner)) {
-		meant := input.Misspelled(strings.Replace(name, "_id", "Id", 1), []string{"supplierId", "coupleId", "weddingId", "agencyId", "venueId"})
-		captures := func(m event.Mapping) bool { return strings.Contains(m.Pattern, "{"+name+"}") }
-		if meant != "" && !slices.ContainsFunc(a.cfg.Mappings.Mappings(), captures) {
-			field := problem.Field{Field: "owner." + name, Reason: fmt.Sprintf("no channel has this variable; did you mean %s?", meant)}
-			return withFields(problem.New(problem.IntegrationInvalid, "%s: %s", field.Field, field.Reason), field)
-		}
-	}
-	return nil
 }

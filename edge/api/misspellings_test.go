@@ -23,12 +23,12 @@ func TestMisspelledAndEmptyFiltersAreRefused(t *testing.T) {
 		{"PUT /api/mappings/m", `{"pattern":"a:*","targets":[{"category":"florist","digest":{"window":"1h"},"critical":["wedding.canceled"]}]}`, "targets[0].critical[0]"},
 
 		{"PUT /api/mappings/m", `{"pattern":"a:*","targets":[{"category":"photography-crms"}]}`, "did you mean photography-crm?"},
-		{"PUT /api/integrations/a", hook + `"category":"photography-crms"}`, ""},
+		{"PUT /api/integrations/a", hook + `"category":"photography-crms","everybody":true}`, ""},
 		{"PUT /api/mappings/m", `{"pattern":"a:*","targets":[{"category":"photography-crms"}]}`, ""},
 
 		{"PUT /api/integrations/a", hook + `"category":"florist","owner":{}}`, "body.owner"},
 		{"PUT /api/integrations/a", hook + `"category":"florist","owner":{"supplierID":"42"}}`, "did you mean supplierId?"},
-		{"PUT /api/integrations/a", hook + `"category":"florist","owner":{"supplier_id":"42","vendorId":"1"}}`, ""},
+		{"PUT /api/integrations/a", hook + `"category":"florist","owner":{"supplierId":"42","vendorId":"1"}}`, "captures {vendorId}"},
 		{"PUT /api/mappings/m", `{"pattern":"supplier:{supplierID}","targets":[{"category":"florist"}]}`, ""},
 		{"PUT /api/integrations/a", hook + `"category":"florist","owner":{"supplierID":"42"}}`, ""},
 

@@ -118,7 +118,7 @@ func TestViewOmitsTheSharedAccountsSettings(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) { c.Engine = privatePreviews{c.Engine} })
 	into[created](t, n.do(t, "PUT", "/api/integrations/texts", `{"vendor":"sms","settings":{"account_sid":"AC`+strings.Repeat("0", 32)+
-		`","from":"+15550100","to":"+15550101","base_url":"http://private.example.com"}}`))
+		`","from":"+15550100","to":"+15550101","base_url":"https://private.example.com"}}`))
 	into[created](t, n.do(t, "PUT", "/api/integrations/hers", `{"vendor":"sms","account":"texts","owner":{"supplierId":"dj"},"settings":{"to":"+15550102"}}`))
 	a := n.do(t, "GET", "/api/integrations/hers", "", n.boundKey(t, "supplierId", "dj")...)
 	if strings.Contains(a.body, "private.example.com") || strings.Contains(a.body, "secrets.") || !strings.Contains(a.body, "ask its admin") {

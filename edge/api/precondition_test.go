@@ -14,7 +14,7 @@ import (
 func TestAnInterruptedDeletionPassesNoSecretsOn(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	const path, crm = "/api/integrations/crm", `{"vendor":"studiocloud","settings":{"url":"https://crm.example.com/hook"}}`
+	const path, crm = "/api/integrations/crm", `{"vendor":"studiocloud","everybody":true,"settings":{"url":"https://crm.example.com/hook"}}`
 	into[any](t, n.do(t, "PUT", path, crm))
 	into[any](t, n.do(t, "POST", path+"/secrets/signing/rotate", ""))
 	e, _ := n.registry.Lookup("crm")

@@ -40,7 +40,7 @@ func withActors(tb testing.TB) func(*api.Config) {
 	}
 }
 
-const previewStudio = `{"vendor":"studiocloud","settings":{"url":"https://crm.example.com/hooks"}}`
+const previewStudio = `{"vendor":"studiocloud","everybody":true,"settings":{"url":"https://crm.example.com/hooks"}}`
 
 // previewNode has a studio that gets suppliers' timelines for weddings with more than 100 guests.
 func previewNode(t *testing.T) *node {

@@ -103,6 +103,7 @@ func (s *stage) connect(name string, count int, build func(id string, i int) (ev
 		ids[i] = fmt.Sprintf("%s-%d", name, i)
 		in, secrets := build(ids[i], i)
 		if secrets == nil {
+			in.Everybody = len(in.Owner) == 0
 			return s.admin.Call(s.ctx, http.MethodPut, "/api/integrations/"+in.ID, in, nil)
 		}
 		return s.admin.Connect(s.ctx, in, secrets)

@@ -71,7 +71,7 @@ func (s *stage) outages(ctx context.Context, rng *rand.Rand) {
 // fillQueue fills the work queue with deliveries for a paused integration, and then disables that integration.
 func fillQueue(s *stage) []int {
 	in, secrets := s.sims.Lookup(inbound).Integration("hoarder")
-	in.Everybody, in.Paused = true, &event.Pause{Reason: "chaos", By: "admin:chaos"}
+	in.Paused = &event.Pause{Reason: "chaos", By: "admin:chaos"}
 	c := s.clients[s.rng.IntN(s.size())]
 	must.Do(c.Connect(s.Ctx, in, secrets))
 	must.Do(c.Map(s.Ctx, event.Mapping{ID: "hoard", Pattern: "hoard:{n}", Targets: []event.Target{{Integration: in.ID}}}))

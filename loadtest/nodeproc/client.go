@@ -78,8 +78,9 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 	return err
 }
 
-// Connect stores an integration and its current secrets.
+// Connect stores an integration and its current secrets. An integration without an owner is stored for everybody.
 func (c *Client) Connect(ctx context.Context, in event.Integration, secrets event.Secrets) error {
+	in.Everybody = len(in.Owner) == 0
 	if err := c.Call(ctx, http.MethodPut, "/api/integrations/"+in.ID, in, nil); err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ var (
 		{http.MethodPatch, "/api/agencies/vest", `{"name":"Vest"}`},
 		{http.MethodPut, "/api/weddings/fjord/agency", `{"agency":"vest"}`},
 		{http.MethodPost, "/api/people", `{"email":"siv@fjord.test","name":"Siv","role":"planner","quiet":true}`},
-		{http.MethodPut, "/api/integrations/capped", `{"vendor":"webhook","category":"project-management","settings":{"url":"http://127.0.0.1:9/"},"limits":{"perDay":5}}`},
+		{http.MethodPut, "/api/integrations/capped", `{"vendor":"webhook","everybody":true,"category":"project-management","settings":{"url":"http://127.0.0.1:9/"},"limits":{"perDay":5}}`},
 		{http.MethodPost, "/api/people/erase", `{"person":"gone@fjord.test"}`},
 	}
 )
@@ -59,6 +59,6 @@ var sinceFifth = []request{
 // sinceSeventh returns requests that release 1.6 has made possible. They connect the vendor at a URL.
 func sinceSeventh(url string) []request {
 	return []request{
-		{http.MethodPut, "/api/integrations/jobs", `{"vendor":"webhook","category":"project-management","settings":{"url":"` + url + `/{weddingId}"}}`},
+		{http.MethodPut, "/api/integrations/jobs", `{"vendor":"webhook","everybody":true,"category":"project-management","settings":{"url":"` + url + `/{weddingId}"}}`},
 	}
 }

@@ -320,5 +320,6 @@ func (s *web) integrationOf(id, name string, category event.Category, settings m
 	raw, _ := json.Marshal(settings) // they are strings and numbers
 	return event.Integration{
 		V: event.Version, ID: id, Name: name + " (simulator)", Vendor: s.name, Category: category, Settings: raw,
+		Unencrypted: !strings.HasPrefix(s.url, "http://127."), // the simulators have no TLS
 	}
 }

@@ -192,7 +192,7 @@ func (a agency) ledger(id, pattern string) *ledger {
 	}))
 	a.t.Cleanup(server.Close)
 	_, err := a.Registry.Put(a.t.Context(), event.Integration{
-		ID: id, Vendor: "webhook", Category: event.VenueManagement, Settings: fmt.Appendf(nil, `{"url":%q,"signature":"none"}`, server.URL),
+		ID: id, Vendor: "webhook", Category: event.VenueManagement, Everybody: true, Settings: fmt.Appendf(nil, `{"url":%q,"signature":"none"}`, server.URL),
 	})
 	a.must(err)
 	_, err = a.Registry.PutMapping(a.t.Context(), event.Mapping{ID: id, Pattern: pattern, Targets: []event.Target{{Integration: id}}})

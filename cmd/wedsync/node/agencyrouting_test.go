@@ -18,7 +18,7 @@ func (a agency) ownedLedger(id, pattern string, owner map[string]string) *ledger
 	l := a.ledger(id, "unused:"+id)
 	entry, _ := a.Registry.Lookup(id)
 	in := entry.Copy()
-	in.Owner = owner
+	in.Owner, in.Everybody = owner, len(owner) == 0
 	_, err := a.Registry.Put(a.t.Context(), in)
 	a.must(err)
 	a.call("PUT /api/mappings/"+id, `{"pattern":%q,"types":["note.added"],"targets":[{"integration":%q}]}`, pattern, id)

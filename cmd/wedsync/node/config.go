@@ -87,8 +87,6 @@ type HTTPConfig struct {
 // APIConfig configures access to the HTTP API.
 type APIConfig struct {
 	Key event.Secret `koanf:"key"` // the admin key; default: <data>/api.key, generated on first start
-	// RequireOwner rejects integrations that have neither an owner nor "everybody: true".
-	RequireOwner bool `koanf:"requireOwner"`
 	// SessionIdle is the idle timeout of admin page sessions. If it is zero, a session lasts twelve hours.
 	SessionIdle time.Duration    `koanf:"sessionIdle"`
 	OIDC        admin.OIDCConfig `koanf:"oidc"`
@@ -216,7 +214,6 @@ type DeliveryConfig struct {
 	MailConnections       int             `koanf:"mailConnections" default:"3" range:"1..1000"`        // SMTP connections per mail account
 	WebhooksPerHour       int             `koanf:"webhooksPerHour" default:"1000" range:"1..10000000"` // incoming webhooks accepted per integration
 	MaxHops               int             `koanf:"maxHops" default:"8" range:"1..100"`                 // times that an event may be forwarded between channels
-	RequireTLS            bool            `koanf:"requireTLS"`                                         // require TLS for all vendors except those on this machine
 	AllowPrivate          []string        `koanf:"allowPrivate"`                                       // private networks (CIDR) that vendor URLs may point to; for development
 
 	Proxy       Credential `koanf:"proxy"`       // URL of the HTTP proxy for all connections to vendors; it may contain a login

@@ -31,7 +31,7 @@ func (a agency) etagOf(path string) string {
 }
 
 const (
-	taggedIntegration = `{"vendor":"studiocloud","settings":{"url":"http://127.0.0.1:1/hook"}}`
+	taggedIntegration = `{"vendor":"studiocloud","everybody":true,"settings":{"url":"http://127.0.0.1:1/hook"}}`
 	taggedMapping     = `{"pattern":"unused:*","targets":[{"integration":"archive"}]}`
 )
 

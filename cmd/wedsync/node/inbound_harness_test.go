@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -66,6 +67,7 @@ func (o *office) account(id, vendor, supplier string, settings ...string) {
 	if in.Channel, in.Owner = "inbox:"+id, nil; supplier != "" {
 		in.Owner = map[string]string{"supplierId": supplier}
 	}
+	in.Everybody = registry.LacksOwner(&in)
 	_, err := o.Registry.Put(o.t.Context(), in)
 	o.must(err)
 	values := map[string]event.Secret{}

@@ -118,7 +118,7 @@ func (n *Node) openJournal(ctx context.Context) (err error) {
 func (n *Node) openRegistry(ctx context.Context) (err error) {
 	n.Registry, err = registry.Open(ctx, registry.Config{
 		Store: registry.Store{Config: n.buckets.config, Secrets: n.buckets.secrets}, Sealer: n.keys.seal, Node: n.cfg.Node.Name, Nodes: n.readers(), Logger: n.part("registry"),
-		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(), Google: n.googleClient(),
+		Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(), Google: n.googleClient(),
 		Upgrade: n.upgradeGate(), Clock: n.cfg.Clock, Jobs: n.jobs,
 	})
 	if err != nil {
@@ -188,7 +188,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 			return nil
 		},
 		AnalyticsStarts: n.records.Starts, EventTypes: n.types,
-		Burning: n.burningNow, Clients: func() api.Clients { return n.clients }, RequireOwner: n.cfg.API.RequireOwner,
+		Burning: n.burningNow, Clients: func() api.Clients { return n.clients },
 		Limits: event.Limits{
 			Timeout: event.Duration(n.cfg.Delivery.Timeout), ParkLimit: event.Duration(n.cfg.Delivery.ParkLimit), WebhooksPerHour: n.cfg.Delivery.WebhooksPerHour,
 		},

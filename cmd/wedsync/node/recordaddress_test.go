@@ -54,6 +54,7 @@ func TestANewURLOfTheProductsOwnSystemGetsTheWeddings(t *testing.T) {
 	a := openStudio(t)
 	connect := func(sim *vendors.ShootQ) {
 		in, secrets := sim.Integration("office")
+		in.Everybody = true
 		_, err := a.Registry.Put(t.Context(), in)
 		a.must(err)
 		for name := range secrets {

@@ -51,7 +51,7 @@ func (a agency) emitWithClaims(claims, channel, eventType, fields string) error 
 // formSystem connects a system without an owner, and returns a function that posts one of its webhooks.
 func (a agency) formSystem(channel string) func(eventType, fields string) (response string) {
 	a.t.Helper()
-	a.call("PUT /api/integrations/forms", `{"vendor":"webhook","category":"forms","channel":%q,
+	a.call("PUT /api/integrations/forms", `{"vendor":"webhook","category":"forms","everybody":true,"channel":%q,
 		"settings":{"url":%q,"signature":"none","verify_header":"X-Signature"}}`, channel, a.URL())
 	a.call("PUT /api/integrations/forms/secrets", `{"webhook":%q}`, agencyKey)
 	return func(eventType, fields string) string {

@@ -9,7 +9,7 @@ const afternoonIn = (days) => `${inDays(days)}T15:00:00+02:00`;
 // connect adds an integration that sends to a simulator.
 async function connect(t, vendor, id, settings, owner) {
   const { integration, secrets } = await (await fetch(`${t.vendor(vendor).url}/_sim/settings`)).json();
-  await t.api('PUT', `/api/integrations/${id}`, { ...integration, id, owner, settings: { ...integration.settings, ...settings } });
+  await t.api('PUT', `/api/integrations/${id}`, { ...integration, id, owner, everybody: !owner, settings: { ...integration.settings, ...settings } });
   await t.api('PUT', `/api/integrations/${id}/secrets`, secrets);
   return { integration: id };
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/registry"
 )
 
 // Statement returns what an event says about its wedding, or nil if it is not about one.
@@ -74,7 +75,7 @@ func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[strin
 	case strings.HasPrefix(ev.Source, event.IntegrationSource):
 		return false // an owner's mapping may have rewritten it
 	case fromWebhook:
-		s.attributeToSystem(st, integration)
+		s.attributeToSystem(st, integration, ev.Channel)
 	case strings.HasPrefix(ev.Source, "client:"):
 		if ev.Author == nil { // its token names nobody
 			st.Author = facts.Owner{event.AuthorChannel: ev.Channel}
@@ -102,16 +103,30 @@ func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[strin
 }
 
 // attributeToSystem completes a statement from the webhook of an integration, unless that has been deleted.
-func (s *Service) attributeToSystem(st *facts.Statement, integration string) {
+func (s *Service) attributeToSystem(st *facts.Statement, integration, channel string) {
 	entry, ok := s.Registry.Lookup(integration)
 	if !ok {
 		return
 	}
 	in := &entry.Integration
 	if st.Author == nil { // the edge sets no author if only a mapping finds the wedding
-		st.Author = in.Principal()
+		st.Author = systemAuthor(in, channel, st.ChannelOwner)
 	}
 	st.FromVenue = in.Category == event.VenueManagement && in.ChargedTo == ""
+}
+
+// systemAuthor returns the owner for whom an integration's webhook speaks on a channel, or nil for the product. Without an
+// owner, a system that can publish only on one supplier's channel is still that supplier's.
+func systemAuthor(in *event.Integration, channel string, channelOwner facts.Owner) facts.Owner {
+	switch {
+	case len(in.Owner) > 0:
+		return in.Principal()
+	case in.Channel == channel && channelOwner != nil:
+		return channelOwner
+	case registry.LacksOwner(in):
+		return facts.Owner{event.AuthorChannel: channel}
+	}
+	return nil
 }
 
 // poses reports whether an owner's key has published an event on a channel that an owner's mapping attributes to another author.

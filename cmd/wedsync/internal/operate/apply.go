@@ -86,7 +86,7 @@ func (c ApplyCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.
 			return err
 		}
 	}
-	for _, a := range plan {
+	for _, a := range s.storingOrder(plan) {
 		if err := a.apply(ctx, node, p.Note); err != nil {
 			return fmt.Errorf("%s %s: %w; the earlier steps of the plan were applied, the later ones were not", a.Kind, a.ID, err)
 		}

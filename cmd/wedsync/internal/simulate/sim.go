@@ -94,7 +94,10 @@ func SimManifest(set *vendors.Set) ([]byte, error) {
 		for name := range secrets {
 			open[name] = secrets.Current(name).Reveal()
 		}
-		entry := m{"id": in.ID, "vendor": in.Vendor, "category": string(in.Category), "settings": settings, "secrets": open}
+		entry := m{"id": in.ID, "vendor": in.Vendor, "category": string(in.Category), "everybody": true, "settings": settings, "secrets": open}
+		if in.Unencrypted {
+			entry["unencrypted"] = true
+		}
 		switch v {
 		case set.StudioCloud, set.VenueMaster, set.PartyRental, set.EventPlanning, set.AnySystem, set.IrisWorks, set.ShootQ:
 			entry["channel"] = "couple:updates:{coupleId}"

@@ -27,7 +27,7 @@ func TestPhotographerIsTold(t *testing.T) {
 
 	n := nodetest.Start(t)
 	settings, _ := json.Marshal(map[string]string{"url": crm.URL})
-	_, err := n.Registry.Put(t.Context(), event.Integration{ID: "crm", Vendor: "studiocloud", Settings: settings})
+	_, err := n.Registry.Put(t.Context(), event.Integration{ID: "crm", Vendor: "studiocloud", Everybody: true, Settings: settings})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -108,7 +108,8 @@ func (h *Handler) create(v *site.Visit, d adapter.Description) (templ.Component,
 	made, err := v.CreateOnce(v.Context(), v.PostFormValue("form"), api.Integration{
 		Name: strings.TrimSpace(v.PostFormValue("name")), Vendor: d.Vendor, Category: cmp.Or(d.Category, event.Category(strings.TrimSpace(v.PostFormValue("category")))),
 		Owner: owner, Everybody: everybody, Settings: settings, Channel: strings.TrimSpace(v.PostFormValue("channel")),
-		Paused: &event.Pause{Reason: site.BeingConnected, By: v.Caller().Actor(), At: v.Now().UTC()},
+		Unencrypted: v.PostFormValue("unencrypted") != "",
+		Paused:      &event.Pause{Reason: site.BeingConnected, By: v.Caller().Actor(), At: v.Now().UTC()},
 	})
 	if err != nil {
 		return nil, err
