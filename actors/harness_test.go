@@ -114,6 +114,7 @@ type node struct {
 	cluster      *nodes       // nil for a single node
 
 	registryNow func() time.Time // dates the end of a pause; nil is the real time
+	lag         *laggingBucket   // if it is set, the registry reads its configuration through it
 }
 
 // fast shortens retry and circuit breaker delays to milliseconds.
@@ -179,7 +180,11 @@ func (n *node) boot(options ...func(*actors.Config)) {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	if n.registry, err = registry.Open(ctx, registry.Config{Store: registry.Store{Config: config, Secrets: secrets}, Sealer: sealer, Logger: log, Now: n.registryNow}); err != nil {
+	store := registry.Store{Config: config, Secrets: secrets}
+	if n.lag != nil {
+		n.lag.Bucket, store.Config = config, n.lag
+	}
+	if n.registry, err = registry.Open(ctx, registry.Config{Store: store, Sealer: sealer, Logger: log, Now: n.registryNow}); err != nil {
 		n.t.Fatal(err)
 	}
 	n.sender = delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})

@@ -75,7 +75,7 @@ func TestDeliverWaitsForHeldDeliveries(t *testing.T) {
 		testkit.EventuallyEqual(t, name, want, func() float64 { return gauge(t, metrics, name, "whatsapp") })
 	}
 	ev := &event.Event{V: 1, ID: "d", Channel: "couple:updates:c", Type: "d", Source: "api", Payload: json.RawMessage(`{"coupleId":"c1","room":"1"}`), OccurredAt: n.now(), AcceptedAt: n.now()}
-	n.rules("wa", event.Target{Types: []string{"none"}})
+	n.rules("wa", event.Target{Types: []string{"a"}})
 	a, err := n.journal.Append(t.Context(), ev)
 	if err != nil {
 		t.Fatal(err)

@@ -242,7 +242,7 @@ func TestWebhookEndsOnACancellationThatPassedTheReview(t *testing.T) {
 			hook := c.desk("supplier:dashboard:{supplierId}")
 			entry, _ := c.registry.Lookup("desk")
 			owned := entry.Integration
-			owned.Owner = map[string]string{"supplierId": "1"}
+			owned.Owner, owned.Everybody = map[string]string{"supplierId": "1"}, false
 			_, err := c.registry.Put(t.Context(), owned)
 			c.check(err)
 			c.change("k1", "15:00")

@@ -89,6 +89,7 @@ func (s *System) integrationConfig() integration.Config {
 		Egress:   s.egress,
 		Composer: s.composer,
 		Vendors:  s.exchange,
+		Rights:   s.exchange,
 		Weddings: s.weddings,
 		Healths:  s.health.Store,
 		Erased:   s.erased.Has,

@@ -31,6 +31,8 @@ type Delivery struct {
 	TraceParent   string            `json:"traceparent,omitempty"`
 	Recipient     string            `json:"recipient,omitempty"`     // recipient named by the mapping; if empty, the integration's settings decide
 	Vars          map[string]string `json:"vars,omitempty"`          // variables that the mapping's pattern captured from the channel
+	Mapping       string            `json:"mapping,omitempty"`       // ID of the mapping that routed it, if any
+	Basis         uint32            `json:"basis,omitempty"`         // a hash of what entitled its integration to it; zero if an earlier release has stored it
 	AcceptedAt    time.Time         `json:"acceptedAt"`              // when the event was accepted
 	RoutedAt      time.Time         `json:"routedAt"`                // when the delivery was created
 	NotBefore     time.Time         `json:"notBefore,omitzero"`      // the delivery is held until this time; zero if it is not held

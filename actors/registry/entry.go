@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
 )
 
 // Entry is a snapshot of an integration's configuration and secrets. It is shared and safe for concurrent use, so
@@ -31,7 +32,8 @@ type Entry struct {
 	complete   func(event.Integration) event.Integration // adds the account's settings
 	accountErr error                                     // set if the account is missing or cannot be shared
 
-	index *index // only for its fields that never change
+	audience uint64 // a hash of its owner and its category; see basis.go
+	index    *index // only for its fields that never change
 }
 
 // Connection returns the integration's adapter, bound to its settings and secrets. The result is computed on first
@@ -99,6 +101,7 @@ type Match struct {
 	Vars      map[string]string // variables that the mapping's pattern captured, or nil; shared, do not modify
 	Mapping   string            // ID of the first matching mapping whose condition is not false
 
+	route      *route      // nil if no mapping has selected it
 	rank       int8        // 1 if the mapping only implies the event's type, so that one which lists it comes first
 	rules      *rules      // the target's quiet hours and digest; nil if it has neither
 	evaluation *evaluation // result of the mapping's expressions; nil if it has none
@@ -128,6 +131,7 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 func (x *index) newEntry(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := &Entry{
 		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision, index: x,
+		audience: shorthash.Number(groupKey(in.Category, in.Owner), in.ChargedTo),
 		secrets: func() (event.Secrets, error) {
 			secrets, err := x.config.Sealer.Open(in.ID, sealed)
 			return withoutRetired(secrets), err

@@ -11,6 +11,7 @@ import (
 // logBucket is a Bucket in the log, whose Update also accepts the revision of a deletion.
 type logBucket interface {
 	Bucket
+	Get(ctx context.Context, key string) (journal.Value, error)
 	Reserved() *journal.Bucket
 	ExpiringAt(time.Time) *journal.Bucket
 }

@@ -339,7 +339,7 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 				vars[c.name] = segments[c.at]
 			}
 		}
-		m := Match{Entry: e, Vars: vars, Mapping: r.mapping.ID, rules: r.rules[target], evaluation: out}
+		m := Match{Entry: e, Vars: vars, Mapping: r.mapping.ID, route: r, rules: r.rules[target], evaluation: out}
 		if implied {
 			m.rank = 1
 		}

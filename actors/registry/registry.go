@@ -114,9 +114,10 @@ type Registry struct {
 	hasAgencies atomic.Bool // set once there has been one
 	weddings    atomic.Pointer[Weddings]
 
-	mu          sync.RWMutex // guards the seven fields below
+	mu          sync.RWMutex // guards the eight fields below
 	index       *index
 	fingerprint fingerprint
+	replaced    collect.Recent[string, time.Time] // when a record was last changed or deleted, by key
 	problems    map[recordKey]Problem
 	applied     map[string]uint64  // the last revision received from each bucket's watch
 	changed     chan struct{}      // closed and replaced by the next change

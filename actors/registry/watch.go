@@ -36,6 +36,9 @@ func (r *Registry) updateIndex(bucket string, c journal.Change, apply func() boo
 	role, digest := r.index.roleAt(c.Key), r.digest(key)
 	changed := err == nil && apply()
 	r.fingerprint.replace(digest, r.digest(key))
+	if changed && digest != 0 && bucket == configBucket {
+		r.noteReplaced(c.Key)
+	}
 	r.index.book(r.index.integrations[id].charge(), 1)
 	r.index.setCharge(key, charge)
 	r.index.noteDeletion(bucket, c)

@@ -203,12 +203,13 @@ func (a *API) sees(c caller, integration, channel string) bool {
 // ownerChecker finds events that belong to a different owner than an integration. [*registry.Registry] implements it.
 type ownerChecker interface {
 	NotFor(ev *event.Event, in *event.Integration, vars map[string]string) string
+	OtherAgency(ev *event.Event, in *event.Integration) bool
 }
 
 var _ ownerChecker = (*registry.Registry)(nil)
 
 // seesLetter is like sees, for a dead letter. If an integration has changed owners, the new owner does not see the
-// previous owner's dead letters.
+// previous owner's dead letters. Nor does an agency see those of a wedding that has left it.
 func (a *API) seesLetter(c caller, l *event.DeadLetter) bool {
 	d := &l.Delivery
 	if !a.sees(c, d.Integration, d.Channel) {
@@ -217,7 +218,10 @@ func (a *API) seesLetter(c caller, l *event.DeadLetter) bool {
 	owners, checks := a.cfg.Integrations.(ownerChecker)
 	e, ok := a.cfg.Integrations.Lookup(d.Integration)
 	unchecked := !c.Bound() || !checks || !ok
-	return unchecked || owners.NotFor(&l.Event, &e.Integration, d.Vars) == ""
+	if unchecked {
+		return true
+	}
+	return owners.NotFor(&l.Event, &e.Integration, d.Vars) == "" && !owners.OtherAgency(&l.Event, &e.Integration)
 }
 
 func (a *API) letter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error) {

@@ -1,5 +1,5 @@
-// Package exchange makes one call to a vendor, classifies the response and stores the result. It keeps no state.
-// An integration's actor decides when to call, and what follows from the verdict.
+// Package exchange checks the right to a delivery, makes one call to a vendor, classifies the response and stores the result.
+// It keeps no state. An integration's actor decides when to call, and what follows from the verdict.
 package exchange
 
 import (
@@ -27,15 +27,16 @@ const MaxDetail = 1 << 10
 // Service calls vendors. All fields but Tracer are required. Its methods may be called concurrently.
 type Service struct {
 	*deps.Common
-	Do       func(context.Context, *event.Call) *event.Answer
-	Weddings *keeper.Service
-	Records  *records.Service
-	Composer *compose.Composer
-	Writer   *submit.Writer
-	Persist  logops.RetryFunc
-	Live     *live.Book
-	Metrics  *metrics.Set
-	Tracer   *tracing.Tracer
+	Do        func(context.Context, *event.Call) *event.Answer
+	Weddings  *keeper.Service
+	Records   *records.Service
+	Composer  *compose.Composer
+	Admission *submit.Admission
+	Writer    *submit.Writer
+	Persist   logops.RetryFunc
+	Live      *live.Book
+	Metrics   *metrics.Set
+	Tracer    *tracing.Tracer
 }
 
 // Prepare returns the connection for one attempt of a delivery from the log. A system that keeps a record receives the wedding as

@@ -84,13 +84,8 @@ func (s *Service) Replay(ctx context.Context, seq uint64) (*event.Delivery, erro
 // rebuild checks that the integration may still receive a dead letter, and sets the body of its replay d. It
 // returns ErrSuperseded if the recipient has a newer update.
 func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.Delivery, letter *event.DeadLetter) error {
-	if d.Profile != "" { // a profile has no event, and its variables are the owner that it was synced for
-		for name, was := range d.Vars {
-			if own := entry.Integration.Owner[name]; own != "" && own != was {
-				return &origin.RefusalError{Reason: event.ReasonOther, Detail: "the profile was synced for a different owner"}
-			}
-		}
-		return nil
+	if d.Profile != "" {
+		return submit.AdmitProfile(entry, d)
 	}
 	d.Unencoded = keeper.IsPersonal(d.Category) && len(d.Contents) > 0
 	switch {
@@ -156,6 +151,7 @@ func (s *Service) Deliver(ctx context.Context, id string, ev *event.Event) (*eve
 	}
 	d := routing.NewDelivery(ev, &entry.Integration, origin.UnmappedVars(), s.Now().UTC())
 	d.Urgent = s.Weddings.Imminent(d)
+	s.Registry.SetBasis(d, registry.Match{Entry: entry})
 	var err error
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, ev); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)

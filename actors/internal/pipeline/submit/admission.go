@@ -68,6 +68,17 @@ func (a *Admission) AdmitTo(entry *registry.Entry, d *event.Delivery, ev *event.
 	return matches[at], nil
 }
 
+// AdmitProfile returns an *origin.RefusalError if a client profile was synced for another owner than the integration has.
+// A profile has no event, and its variables are that owner.
+func AdmitProfile(entry *registry.Entry, d *event.Delivery) error {
+	for name, was := range d.Vars {
+		if own := entry.Integration.Owner[name]; own != "" && own != was {
+			return &origin.RefusalError{Reason: event.ReasonOther, Detail: "the profile was synced for a different owner"}
+		}
+	}
+	return nil
+}
+
 // DefaultRecipients returns the recipients that the integration's settings list, if its vendor allows several.
 func DefaultRecipients(entry *registry.Entry) []string {
 	conn, _ := entry.Connection() // a misconfigured integration has no recipients

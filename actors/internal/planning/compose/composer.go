@@ -64,7 +64,7 @@ func IsPendingMessage(d *event.Delivery) bool {
 // Begin reports an attempt to its weddings, and writes its message. After an error, it must be repeated.
 func (c *Composer) Begin(ctx context.Context, a Attempt) (Message, error) {
 	d := a.Delivery
-	skip := Message{Ending: endingOf(d, submit.ErrSuperseded)}
+	skip := Message{Ending: EndingOf(d, submit.ErrSuperseded)}
 	if a.Outdated {
 		return skip, c.Weddings.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
 	}
@@ -87,11 +87,11 @@ func (c *Composer) Begin(ctx context.Context, a Attempt) (Message, error) {
 	case errors.Is(err, submit.ErrSuperseded):
 		return skip, c.Weddings.Release(ctx, d, m.Told.Covered)
 	}
-	return Message{Ending: endingOf(d, err)}, c.Weddings.Refused(ctx, d)
+	return Message{Ending: EndingOf(d, err)}, c.Weddings.Refused(ctx, d)
 }
 
-// endingOf returns the result of a delivery whose message could not be written.
-func endingOf(d *event.Delivery, err error) *Ending {
+// EndingOf returns the result of a delivery whose message could not be written.
+func EndingOf(d *event.Delivery, err error) *Ending {
 	reason := routing.Reason(err)
 	unwanted := submit.RefusalOf(err) != nil && reason != event.ReasonEncode && len(d.Digest) == 0
 	switch {

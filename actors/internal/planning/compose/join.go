@@ -78,6 +78,7 @@ func (c *Composer) join(ctx context.Context, members []*event.Delivery) (joined 
 	trial := *joined
 	switch err := c.Render(ctx, &trial); {
 	case err == nil && !trial.Unencoded:
+		trial.Unencoded = true // its attempt leaves out the events that are refused by then
 		return &trial, nil
 	case err == nil, errors.Is(err, submit.ErrSuperseded), submit.RefusalOf(err) != nil: // its attempt decides
 		return joined, nil

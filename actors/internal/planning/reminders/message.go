@@ -112,7 +112,8 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n messagin
 			return err
 		}
 	}
-	if dl.Quiet != nil && m.matched != nil {
+	d.Registry.SetBasis(dl, m.match)
+	if m.matched != nil && (dl.Quiet != nil || !m.toPerson()) {
 		origin.NoteRoute(dl, m.matched)
 	}
 	switch {

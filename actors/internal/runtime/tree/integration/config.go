@@ -35,6 +35,7 @@ type Config struct {
 	Egress   *egress.HostChecker // finds the failures that are this node's own
 	Composer *compose.Composer   // writes messages, and charges their budgets
 	Vendors  Vendors
+	Rights   Rights
 	Weddings Weddings
 	Healths  Healths
 
@@ -63,6 +64,12 @@ type Vendors interface {
 	Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration, a *exchange.Result)
 	Store(ctx context.Context, d *event.Delivery, result *exchange.Result) error
 	Probe(ctx context.Context, id string, prober adapter.Prober, conn adapter.Connection) event.Probe
+}
+
+// Rights decides whether an integration may still receive a delivery. *exchange.Service implements it, and documents the methods.
+type Rights interface {
+	Entitled(entry *registry.Entry, d *event.Delivery) bool
+	Recheck(ctx context.Context, d *event.Delivery) (*event.Delivery, *compose.Ending, error)
 }
 
 // Weddings is asked before each attempt. *keeper.Service implements it, and documents the methods.

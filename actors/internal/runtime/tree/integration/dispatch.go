@@ -63,7 +63,7 @@ func (in *integration) startNext(now time.Time) bool {
 	}
 	turn, _ := in.turns.Next(func(c priority.Class) bool { return c == class || in.firstCleared(c) >= 0 })
 	if i := in.firstCleared(turn); i >= 0 {
-		in.startAttempt(in.cleared[i])
+		in.startCleared(in.cleared[i])
 		in.cleared = slices.Delete(in.cleared, i, i+1)
 		return true
 	}
@@ -124,7 +124,10 @@ func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 	if !permitted {
 		t = in.inbox.Next(now)
 	}
-	if t == nil || in.finishUnsent(t) || in.holdBack(t, now) || in.awaitRelease(t) {
+	if t == nil || in.finishUnsent(t) {
+		return nil, true
+	}
+	if in.recheck(t) || in.holdBack(t, now) || in.awaitRelease(t) {
 		return nil, true
 	}
 	if permitted {

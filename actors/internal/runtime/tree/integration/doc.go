@@ -4,6 +4,7 @@
 // the circuit breaker, the limits and the health. Each delivery passes through these files:
 //
 //	dispatch.go  takes the head of a lane, as far as the holds allow
+//	recheck.go   stops a delivery to which the integration has lost its right
 //	permit.go    charges a shared account
 //	rateline.go  waits for that account's rate limit
 //	wedding.go   asks the wedding whether the delivery is superseded
@@ -52,6 +53,7 @@
 //	sync           the Inbox's reads and writes of the log have finished
 //	step           the Inbox's next sweep is due
 //	startNext      a call slot may be free
+//	recheck        a delivery has been checked against changed mappings or owners
 //	awaitRelease   the messages that were held during quiet hours have been released
 //	requestPermit  a shared account has decided on a permit
 //	joinRateLine   it is this integration's turn at the account's rate limit
