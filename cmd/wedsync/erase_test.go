@@ -87,7 +87,7 @@ func TestErasePrintsProgress(t *testing.T) {
 	}
 }
 
-// Erasing finds a couple or person in any channel name or payload field, removes the resulting deliveries too,
+// Erasing finds a couple by ownership and a person in any payload field, removes the resulting deliveries too,
 // and keeps other people's data.
 func TestEraseFindsEveryMention(t *testing.T) {
 	t.Parallel()

@@ -118,12 +118,12 @@ func TestLeakedSecretsAndTokensCanBeRevoked(t *testing.T) {
 func TestWebhooksStayWithTheirOwner(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
-	d.do("apply", "--yes", "-f", d.manifest(strings.Replace(strings.Replace(barn, "venueId: barn", "supplierId: v7", 1), "venue:updates:", "supplier:news:", 1)))
+	d.do("apply", "--yes", "-f", d.manifest(strings.Replace(strings.Replace(barn, "venueId: barn", "supplierId: v7", 1), "venue:updates:", "supplier:dashboard:", 1)))
 	secret := strings.TrimSpace(d.do("integrations", "secrets", "rotate", "barn", "webhook"))
 	if status, answer := d.webhook("msg_1", secret, ""); status != http.StatusForbidden || !strings.Contains(answer, "supplierId v1") {
 		t.Errorf("to another supplier's channel: %d %s", status, answer)
 	}
-	if left, err := d.node.Journal.History(t.Context(), "supplier:news:v1", 0, 10); err != nil || len(left) != 0 {
+	if left, err := d.node.Journal.History(t.Context(), "supplier:dashboard:v1", 0, 10); err != nil || len(left) != 0 {
 		t.Errorf("there are %d events, %v", len(left), err)
 	}
 }
