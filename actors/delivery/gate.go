@@ -53,7 +53,7 @@ type Call struct {
 // Gate divides the node's call slots among owners, and then among each owner's integrations, so that none can
 // starve the others. An integration without an owner counts as an owner of its own.
 //
-// A call cannot be interrupted, so the last quarter of the slots is kept for first calls: those of integrations that have no
+// A call cannot be interrupted, so the last quarter of the slots is kept for first calls, whose integrations have no
 // call in flight. A first call also passes its host's limit, because many suppliers share a host, until that host leaves only
 // a fifth of the slots to the others.
 //
@@ -182,7 +182,7 @@ func (g *Gate) TryAcquire(c Call) bool {
 	return true
 }
 
-// count adds slots that an integration has taken or reserved to those of its owner, host and account.
+// count adds slots that an integration has taken or reserved to the counts of its owner, host and account.
 func (g *Gate) count(v *gateEntry, slots int) {
 	v.owner.held += slots
 	g.hosts.add(v.host, slots)

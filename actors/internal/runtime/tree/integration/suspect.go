@@ -30,7 +30,7 @@ type suspect struct {
 	outage   bool       // several tasks have failed, or one has in a way that cannot depend on its event
 }
 
-// isServerError reports whether a failure may depend on the event. The other statuses and the lack of a response are those of outages.
+// isServerError reports whether a failure may depend on the event. Any other status, or no response, indicates an outage.
 func isServerError(a *exchange.Result) bool {
 	return a.Verdict.Kind == adapter.KindRetry && a.Verdict.Fault && a.Attempt.Status == http.StatusInternalServerError
 }
