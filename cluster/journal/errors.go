@@ -28,7 +28,7 @@ var (
 
 	// ErrDamaged means that files of the log have lost data.
 	ErrDamaged = damage.ErrDamaged
-	// ErrStopped means that the embedded log has shut itself down. It does not recover until the node is restarted.
+	// ErrStopped means that the embedded log has shut itself down. It does not recover until it is opened again.
 	ErrStopped = logerr.ErrStopped
 )
 

@@ -2,7 +2,7 @@ package journal
 
 import "github.com/wedsync/wedsync/cluster/journal/internal/health"
 
-// Vitals describes the disk and the replica of a core node.
+// Vitals describes the disk and the replica of a core node or a single node.
 type Vitals = health.Vitals
 
 // Exclusion names the nodes that have stepped aside.

@@ -116,7 +116,7 @@ func newJournal(cfg Config) (*Journal, error) {
 	life, end := context.WithCancelCause(context.Background())
 	j := &Journal{
 		cfg: cfg, log: cfg.Logger, plan: cfg.plan(), path: cfg.servers(), fixedReplicas: fixedReplicas,
-		life: life, markClosed: func() { end(ErrClosed) },
+		life: life, markClosed: func() { end(ErrClosed) }, closed: make(chan struct{}),
 	}
 	j.jet = new(jsclient.Client)
 	j.cursors = &unread.Cursors{Jet: j.jet, Node: cfg.Node}

@@ -299,6 +299,12 @@ func TestFailedSyncStopsTheLog(t *testing.T) {
 		t.Errorf("Append of the same event after the disk has recovered: %v, want ErrUnavailable", err)
 	}
 	testkit.EventuallyEqual(t, "the log has stopped", true, func() bool { return errors.Is(j.Refuses(), journal.ErrStopped) })
+	if err := j.Refuses(); !strings.Contains(err.Error(), "restart the machine") {
+		t.Errorf("Refuses: %v, want the remedy", err)
+	}
+	if err := j.Vitals().SyncErr; !errors.Is(err, syscall.EIO) {
+		t.Errorf("the vitals have the error %v, want EIO, which prevents a restart", err)
+	}
 }
 
 func TestFailedSyncLeavesNoDeliveryDurable(t *testing.T) {

@@ -46,7 +46,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
 		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan,
 		FindWeddings: n.System.Weddings().Find, Delays: n.System.Delays, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
-		Node: n.cfg.Node.Name, Writes: func() bool { return n.fitnessStatus().ClusterWrites }, Unreviewed: n.System.Unreviewed,
+		Node: n.cfg.Node.Name, Writes: func() bool { return n.fitness.Status().ClusterWrites }, Unreviewed: n.System.Unreviewed,
 		Setup: n.Registry, Ignored: n.ignoredEvents,
 	})
 	c := n.cfg.Alerts

@@ -14,7 +14,6 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/fitness"
 	"github.com/wedsync/wedsync/edge/admin"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -51,7 +50,7 @@ type Config struct {
 	Clock  *clock.Clock   `koanf:"-"` // for tests; nil is the real time
 
 	jobs        job.Config                        `koanf:"-"` // set by tests that inject panics
-	judge       *fitness.Judge                    `koanf:"-"` // outlives a restart; see ErrRestart
+	restart     *restart                          `koanf:"-"` // set if the node has ended with ErrRestart
 	wrapNetwork func(vendorNetwork) vendorNetwork `koanf:"-"` // set by tests that cut a node off from the vendors
 }
 

@@ -43,3 +43,6 @@ func (c *Config) SetJobs(jobs job.Config) { c.jobs = jobs }
 
 // Books returns the node's analytics, or nil while they are not ready.
 func (n *Node) Books() *recording.Books { return n.records.Books() }
+
+// PrepareRestart does what the node does before it ends with ErrRestart.
+func (n *Node) PrepareRestart() { n.prepareRestart() }

@@ -105,7 +105,7 @@ func (n *Node) logTrouble(ctx context.Context) string {
 	if err := n.Journal.Refuses(); err != nil {
 		return err.Error()
 	}
-	if s := n.fitnessStatus(); !s.Writes {
+	if s := n.fitness.Status(); !s.Writes {
 		return "no write has succeeded recently: " + string(s.Cause)
 	}
 	if _, _, err := n.Journal.Bounds(ctx); err != nil {

@@ -16,7 +16,7 @@ import (
 
 // singleNodeJobs are the jobs that keep running on a single node without an outbox.
 const singleNodeJobs = `alerts analytics-recorder analytics-weddings audit backlog calendars circuits-watch config-watch contact-repair
-	delivery-records event-types-watch health incidents keys-watch keys-writer log-alerts mailboxes maintenance master-key
+	delivery-records event-types-watch health incidents keys-watch keys-writer log-access log-alerts mailboxes maintenance master-key
 	notices outages preflight reminders retention revocations-watch revocations-writer secret-expiry secrets-watch
 	sessions-watch sessions-writer shard-events shard-held shard-lease shard-queue unreachable-addresses wedding-index`
 

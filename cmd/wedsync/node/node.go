@@ -79,10 +79,11 @@ type Node struct {
 	level *level
 	jobs  *job.Supervisor
 
-	ring      *cluster.Keyring   // nil on a single node
-	gossip    *cluster.Gossip    // nil on a single node
-	peers     *peers.Peers       // nil on a single node
-	fitness   *fitness.SelfCheck // nil on a single node
+	ring      *cluster.Keyring // nil on a single node
+	gossip    *cluster.Gossip  // nil on a single node
+	peers     *peers.Peers     // nil on a single node
+	fitness   *fitness.SelfCheck
+	judge     *fitness.Judge
 	rotation  *cluster.Rotation
 	members   membership
 	buckets   struct{ config, secrets, seen, answers *journal.Bucket } // set by openJournal
@@ -114,9 +115,10 @@ type Node struct {
 	stop     chan struct{}           // closed by Close
 	stopOnce sync.Once
 	killed   atomic.Bool
-	deadline func() context.Context // the shutdown deadline, which starts on the first call
-	done     chan struct{}          // closed when the node has stopped
-	err      error                  // why the node stopped; set before done is closed
+	restart  atomic.Pointer[restart] // set before the node ends with ErrRestart
+	deadline func() context.Context  // the shutdown deadline, which starts on the first call
+	done     chan struct{}           // closed when the node has stopped
+	err      error                   // why the node stopped; set before done is closed
 }
 
 // Start starts a node and returns when it is serving requests. Unset fields of cfg get their defaults, and an
@@ -162,7 +164,11 @@ func newNode(cfg Config) *Node {
 func (n *Node) URL() string { return "http://" + n.addr.String() }
 
 // Config returns the configuration that the node was started with, including defaults.
-func (n *Node) Config() Config { return n.cfg }
+func (n *Node) Config() Config {
+	c := n.cfg
+	c.restart = n.restart.Load()
+	return c
+}
 
 // APIKey returns the admin API key.
 func (n *Node) APIKey() event.Secret { return n.keys.api }
@@ -235,8 +241,8 @@ func (n *Node) addParts() {
 	n.addLeaderJob(mailboxesLease, func(ctx context.Context) error { return n.System.ReadMailboxes(ctx, n.webhooks.ReceiveMail) })
 	n.addShutdown("actors", n.System.Stop)
 	n.records.AddTo(&n.group)
+	n.addTask(n.runFitness)
 	if n.gossip != nil {
-		n.addTask(n.runFitness)
 		n.group.Add(n.gossip.Wait, func(error) { n.gossip.Leave(n.deadline()) })
 	}
 }

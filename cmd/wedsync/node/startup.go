@@ -19,6 +19,7 @@ type startStep struct {
 func (n *Node) startSteps() []startStep {
 	return []startStep{
 		{n.openSelf, "the host name"},
+		{n.awaitOldLog, "the log to close before the restart"},
 		{n.openTracing, "the exporter of traces"},
 		{n.openCluster, "the nodes in cluster.join"},
 		{n.refuseOldMembers, "the releases of the other nodes"},

@@ -1,9 +1,9 @@
 // Package backend has the three ways to run a log: [Single] embeds one server, [Cluster] replicates the log across the servers that
 // its core nodes embed, and [External] uses servers that wedsync does not manage.
 //
-// With an embedded server, one goroutine tunes the wedding streams. A core node adds goroutines that probe its disk, watch the
-// snapshots and repair the weddings at startup; see also package cores. With a replicated external log, a goroutine detects a
-// partitioned server.
+// With an embedded server, one goroutine tunes the wedding streams. A single node probes its disk once its log has stopped.
+// A core node adds goroutines that probe its disk, watch the snapshots and repair the weddings at startup; see also package
+// cores. With a replicated external log, a goroutine detects a partitioned server.
 package backend
 
 import (

@@ -121,9 +121,8 @@ func (b *embedded) startServer(network *natsserver.Network) (*server.Server, err
 		return nil, logerr.Store(b.Path, err, "please report this as a bug")
 	}
 	auth.Server = srv
-	log := &natsserver.Log{Logger: b.Logger.With().Str("component", "log").Logger(), Corrupt: b.Checker.VerifyBlock}
-	if network != nil {
-		log.WriteFailed = b.Watchdog.WriteFailed
+	log := &natsserver.Log{
+		Logger: b.Logger.With().Str("component", "log").Logger(), Corrupt: b.Checker.VerifyBlock, WriteFailed: b.Watchdog.WriteFailed,
 	}
 	natsserver.WarnIfUnreviewed(log.Logger, server.VERSION)
 	srv.SetLoggerV2(log, false, false, false)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
 	"github.com/wedsync/wedsync/cluster/journal/internal/durability"
@@ -69,6 +70,7 @@ func (b *Single) Replicas(context.Context) ([]CoreNode, error) { return nil, nil
 // Run implements Backend. It starts to sync the files.
 func (b *Single) Run(_ context.Context, observer Observer) error {
 	b.Step("the disk to sync")
+	b.running.Go(b.probeOnceStopped)
 	return b.syncer.Start(b.Life, durability.Config{
 		Dir: b.Dir, Timeout: b.Patience + b.AckTimeout, Fsync: b.Watchdog.Fsync, Observer: observer, Failed: b.syncFailed, Logger: b.Logger,
 		Locator: func(name string) (func(string) int, error) {
@@ -78,9 +80,20 @@ func (b *Single) Run(_ context.Context, observer Observer) error {
 	})
 }
 
+// probeOnceStopped measures the disk after the log has stopped, because only a restart depends on the result.
+func (b *Single) probeOnceStopped() {
+	for backoff.Sleep(b.Life, time.Second) {
+		if b.Watchdog.Stopped() != nil {
+			b.Watchdog.UpdateFailed()
+			b.Watchdog.RunProbe(b.Life, b.Dir, func(time.Duration) {})
+		}
+	}
+}
+
 // syncFailed stops the log after a failed sync, so that the node reports that it is not ready and stores nothing
 // behind the data that may be missing.
 func (b *Single) syncFailed(err error) {
+	b.Watchdog.SyncFailed(err)
 	b.Logger.Error().Err(err).Msg("stopping the log because a sync failed; check the disk for errors and free space, then restart the machine")
 	if b.Life.Err() != nil {
 		return

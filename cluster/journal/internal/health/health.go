@@ -2,6 +2,7 @@ package health
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
@@ -18,8 +19,8 @@ func (w *Watchdog) Failed() error {
 
 // Refuses returns why this node cannot store new events, or nil if it can.
 func (w *Watchdog) Refuses() error {
-	if w.Stopped() != nil {
-		return logerr.ErrStopped
+	if err := w.Stopped(); err != nil {
+		return err
 	}
 	if w.stalledSyncs.Load() > 0 {
 		return errStalled
@@ -36,10 +37,10 @@ func (w *Watchdog) CheckAppend() error {
 	return err
 }
 
-// Stopped returns an error if the embedded server has closed all or part of the log.
+// Stopped returns logerr.ErrStopped, with the cause if that is known, once the embedded server has closed all or part of the log.
 func (w *Watchdog) Stopped() error {
-	if err := w.writeErr.Load(); err != nil {
-		return *err
+	if cause := cmp.Or(w.syncErr.Load(), w.writeErr.Load()); cause != nil {
+		return fmt.Errorf("%w: %w", logerr.ErrStopped, *cause)
 	}
 	if w.Lost() {
 		return logerr.ErrStopped

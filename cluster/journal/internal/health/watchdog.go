@@ -26,11 +26,12 @@ type Watchdog struct {
 	Enabled  func() bool          // reports whether the embedded server runs JetStream; nil without that server
 	SyncFile func(*os.File) error // replaces (*os.File).Sync in tests
 
-	failed        atomic.Bool   // this node's replica has failed; clusters only
+	failed        atomic.Bool   // this node's replica has failed
 	failedChanged signal.Signal // failed has changed
 	probe         datadir.Probe
 	Filter        natsserver.ConnFilter
-	writeErr      atomic.Pointer[error] // the server's first write error; clusters only
+	writeErr      atomic.Pointer[error] // the server's first write error
+	syncErr       atomic.Pointer[error] // a single node's failed sync
 	exclusion     atomic.Pointer[Exclusion]
 	stalledSyncs  atomic.Int32
 }
@@ -48,10 +49,10 @@ var (
 	errStalled      = fmt.Errorf("%w: the disk has stalled", stream.ErrUnavailable)
 )
 
-// Vitals describes the disk and the replica of a core node.
+// Vitals describes the disk and the replica of a core node or a single node.
 type Vitals struct {
 	Sync    time.Duration // how long a sync takes, or how long a stalled one has been running
-	SyncErr error         // the error of the last sync
+	SyncErr error         // the error of the last sync, or the permanent one of a single node
 	Full    error         // set while the disk is too full to finish pending work
 	Stopped error         // set once the replica needs a restart
 	Leader  bool          // the node leads a part of the log
@@ -84,6 +85,13 @@ func (w *Watchdog) WriteFailed(message string) {
 	w.writeErr.CompareAndSwap(nil, &err)
 }
 
+// SyncFailed notes that the disk of a single node may have lost data. The disk then never counts as working again: a restarted log
+// would read that data from the operating system's cache, and has no replica to compare it with.
+func (w *Watchdog) SyncFailed(err error) {
+	err = fmt.Errorf("%w; check the disk, and restart the machine", err)
+	w.syncErr.CompareAndSwap(nil, &err)
+}
+
 // Exclude applies the verdicts of the nodes, including this one, until the next call.
 func (w *Watchdog) Exclude(e Exclusion) {
 	self := w.Node
@@ -109,7 +117,7 @@ func (w *Watchdog) Fsync(f *os.File) error {
 	return f.Sync()
 }
 
-// RunProbe measures the disk of a core node until ctx is done, and reports the duration of each sync.
+// RunProbe measures the disk until ctx is done, and reports the duration of each sync.
 func (w *Watchdog) RunProbe(ctx context.Context, dir *datadir.Dir, synced func(time.Duration)) {
 	for backoff.Sleep(ctx, probeEvery) {
 		synced(w.probe.Sync(dir, w.Fsync))
@@ -119,6 +127,9 @@ func (w *Watchdog) RunProbe(ctx context.Context, dir *datadir.Dir, synced func(t
 // DiskVitals returns the vitals that do not depend on the other core nodes.
 func (w *Watchdog) DiskVitals() (v Vitals) {
 	v.Sync, v.SyncErr = w.probe.Result()
+	if err := w.syncErr.Load(); err != nil {
+		v.SyncErr = *err
+	}
 	v.Full = w.full()
 	v.Stopped = w.Stopped()
 	return v

@@ -18,7 +18,7 @@ var (
 	ErrRestoring = errors.New("a restore into the log is in progress or was interrupted")
 	ErrExternal  = errors.New("the log is stored on external NATS servers")
 	ErrNotEmpty  = errors.New("a log already exists")
-	ErrStopped   = errors.New("the log stopped itself, most often because the disk is full: free disk space, and restart the node unless it is part of a cluster")
+	ErrStopped   = errors.New("the log has stopped after an error of its disk")
 )
 
 // StoreError reports which store could not be opened, why, and how to fix it.

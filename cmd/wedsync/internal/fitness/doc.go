@@ -1,4 +1,4 @@
-// Package fitness decides whether a node of a cluster is fit, or must step aside for a stated reason.
+// Package fitness decides whether a node is fit, must step aside for a stated reason, or must restart because its log has stopped.
 //
 // Each node judges only itself. It compares its [Vitals] with the reports of the witnesses, which are the core nodes, and
 // steps aside only if they can do better. Reports and verdicts travel by gossip, so they need neither the log nor a disk.

@@ -19,8 +19,8 @@ import (
 type Config struct {
 	Node    string
 	Roles   cluster.Roles
-	Cores   int // the configured number of core nodes; 0 if this node is not one
-	Gossip  *cluster.Gossip
+	Cores   int             // the configured number of core nodes; 0 if this node is not one
+	Gossip  *cluster.Gossip // nil on a single node, which needs only Judge, Measure and Logger
 	Judge   *Judge
 	Measure func() Vitals           // leaves Lapsed to the SelfCheck
 	Renewed func() bool             // reports whether the node's leases are valid
@@ -49,7 +49,9 @@ type SelfCheck struct {
 func NewSelfCheck(cfg Config) *SelfCheck {
 	sc := &SelfCheck{cfg: cfg, inbox: inbox{reports: map[string]datedReport{}}}
 	sc.status.Store(&Status{Writes: true, ClusterWrites: true})
-	cfg.Gossip.HandleMessages(sc.inbox.receive)
+	if cfg.Gossip != nil {
+		cfg.Gossip.HandleMessages(sc.inbox.receive)
+	}
 	return sc
 }
 
@@ -64,15 +66,32 @@ func (sc *SelfCheck) Run(ctx context.Context) error {
 		runtime.Gosched() // on a full CPU, a sync that has returned must not look as if it were still running
 		before := sc.Status().Verdict
 		if v := sc.step(); v != before {
-			sc.cfg.Gossip.SetUnfit(v.Fault.String(), v.State == CutOff)
-			sc.cfg.Changed(v)
+			sc.announce(v)
 			logging.Go(func() { sc.log(before.State, v) })
 		}
 	}
 	return nil
 }
 
+func (sc *SelfCheck) announce(v Verdict) {
+	if sc.cfg.Gossip != nil {
+		sc.cfg.Gossip.SetUnfit(v.Fault.String(), v.State == CutOff)
+		sc.cfg.Changed(v)
+	}
+}
+
+// stepAlone judges a single node. No other node can take its work, so its only other verdict is a restart.
+func (sc *SelfCheck) stepAlone() Verdict {
+	v := sc.cfg.Measure()
+	s := Status{Verdict: sc.cfg.Judge.Step(&v, &Cluster{Size: 1}), Writes: true, ClusterWrites: true}
+	sc.status.Store(&s)
+	return s.Verdict
+}
+
 func (sc *SelfCheck) step() Verdict {
+	if sc.cfg.Gossip == nil {
+		return sc.stepAlone()
+	}
 	view := sc.cfg.Gossip.View()
 	witnesses := witnessesIn(view)
 	v := sc.cfg.Measure()
@@ -134,7 +153,7 @@ func (sc *SelfCheck) send(view *cluster.View, r Report) {
 func (sc *SelfCheck) log(before State, v Verdict) {
 	switch {
 	case v.Restart:
-		sc.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node must restart to use its replica of the log again")
+		sc.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node must restart to use its copy of the log again")
 	case v.State == CutOff:
 		sc.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node is unfit, and has disconnected from the log until its disk works")
 	case v.State == Aside && before == CutOff:
