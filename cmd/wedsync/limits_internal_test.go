@@ -24,7 +24,7 @@ var internalLimits = strings.Fields(`
 	compose.maxEvents rendering.maxJoinedNotes routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
 	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions table.maxDetails
 	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows
-	icalendar.maxZoneParts
+	icalendar.maxZoneParts privacy.maxNumberDigits
 	table.maxTextBytes table.MaxUnpacked table.maxXMLDepth webhook.maxSecretBytes weddings.MaxBytes keeper.maxUnpacked
 	email.maxPassages weddings.maxWords replies.maxYesBytes window.maxWindows ws.maxJoin ws.maxReady
 	actors.Config.Hold actors.Config.HoldBytes

@@ -52,6 +52,21 @@ func TestMailboxKeepsOnlyTheEnvelopeOfASeparateMail(t *testing.T) {
 	m.wantTexts("the remarks after the erasure", m.get("weddings/w1/remarks").text, "!Closed in August")
 }
 
+func TestMailboxSkipsMailFromBeforeItsSenderWasErased(t *testing.T) {
+	t.Parallel()
+	m := openMailroom(t)
+	m.hire("marker", "rosa", "ivo")
+	for name, text := range map[string]string{"rosa": "I am moving to Ghent", "ivo": "Our drummer is ill"} {
+		m.must(m.provider.Deliver(imaptest.Inbox, []byte(imaptest.Reply(m.sent[name], text)), m.now().Add(-time.Minute)))
+	}
+	m.call("POST /api/people/erase", `{"person":"rosa@suppliers.test"}`)
+	m.call("PUT /api/weddings/w1/participants/rosa", `{"email":"rosa@suppliers.test"}`)
+	m.must(m.provider.Deliver(imaptest.Inbox, []byte(imaptest.Reply(m.sent["rosa"], "Glad to be back")), m.now().Add(time.Minute)))
+	m.setAccount()
+	m.settle()
+	m.wantTexts("the log", m.everythingStored(), "Our drummer is ill", "Glad to be back", "!Ghent")
+}
+
 func TestMailboxOfTheInstallationShowsAgenciesNoSubjects(t *testing.T) {
 	t.Parallel()
 	m := openMailroom(t)

@@ -176,6 +176,26 @@ func TestUpdatesThatDependOnTheWeddingsState(t *testing.T) {
 	a.emit("couple:updates:w3", "guest_count.changed", 0, `"guestCount":8`)
 }
 
+func TestForwardedEventBringsNoDeletedWeddingBack(t *testing.T) {
+	t.Parallel()
+	a := openAgency(t)
+	a.call("PUT /api/integrations/wall", `{"vendor":"supplier-dashboards","everybody":true,"settings":{"channel":"office:wall"}}`)
+	a.call("POST /api/mappings", `{"pattern":"couple:updates:*","targets":[{"integration":"wall"}]}`)
+	a.call("POST /api/integrations/wall/pause", `{"reason":"repainting"}`)
+	const update = `"weddingId":"w1","coupleName":"Ilse & Wim"`
+	a.emit("couple:updates:w1", "timeline.updated", 0, update)
+	a.call("DELETE /api/weddings/w1", "")
+	a.call("POST /api/integrations/wall/resume", "")
+	a.flush()
+	if forwarded := a.events("office:wall"); len(forwarded) != 1 {
+		t.Fatalf("%d events were forwarded, want 1", len(forwarded))
+	}
+	a.wantRefusal(http.StatusNotFound, "no wedding", "GET /api/weddings/w1", "")
+
+	a.emit("couple:updates:w1", "timeline.updated", 0, update)
+	a.wantTexts("the wedding after a new event", a.get("weddings/w1").text, "Ilse")
+}
+
 func TestOnlyAPlannerMovesAWeddingIntoThePast(t *testing.T) {
 	t.Parallel()
 	a := openAgency(t)

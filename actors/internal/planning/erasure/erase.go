@@ -73,7 +73,7 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 		}
 	}
 	if !what.Only {
-		if err := s.Privacy.AddTombstones(ctx, subject.All); err != nil {
+		if err := s.Privacy.AddTombstones(ctx, subject); err != nil {
 			return removed, left, err
 		}
 	}

@@ -19,7 +19,17 @@ const (
 	causedWithin = 3 * time.Second
 )
 
-type waitedKey struct{}
+type (
+	waitedKey struct{}
+	outboxKey struct{}
+)
+
+// FromOutbox returns a context whose commands come from the outbox.
+func FromOutbox(ctx context.Context) context.Context {
+	return context.WithValue(ctx, outboxKey{}, true)
+}
+
+func isFromOutbox(ctx context.Context) bool { return ctx.Value(outboxKey{}) != nil }
 
 // WithOutboxWait returns a context whose commands have waited in an outbox for some time.
 func WithOutboxWait(ctx context.Context, waited event.Duration) context.Context {

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
+	"github.com/wedsync/wedsync/actors/internal/planning/privacy"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/job"
 )
@@ -27,6 +28,7 @@ type Service struct {
 	// TellTo sends a test message to a recipient.
 	TellTo  func(context.Context, *registry.Entry, event.Event, string) (event.Attempt, error)
 	Replies Replies
+	Erased  func(context.Context) (privacy.Tombstones, error)
 }
 
 // Replies handles mail that does not have our IDs. Package replies documents the methods.

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -28,6 +30,9 @@ func (r *reader) visit(ctx context.Context, x *session, m message, backlog bool)
 			return false, err
 		}
 	}
+	if erased, err := r.senderErased(ctx, &envelope); erased || err != nil {
+		return false, err
+	}
 	raw, err := x.whole(m.uid)
 	if err != nil {
 		return false, err
@@ -45,6 +50,12 @@ func (r *reader) visit(ctx context.Context, x *session, m message, backlog bool)
 		return false, r.noteOnce(ctx, &envelope, backlog)
 	}
 	return false, nil
+}
+
+// senderErased reports whether a mail's sender was erased after it had arrived.
+func (r *reader) senderErased(ctx context.Context, envelope *adapter.Signal) (bool, error) {
+	erased, err := r.Erased(ctx)
+	return erased.Since(envelope.At).HasPerson(event.AgencyOf(r.account.entry.Integration.Owner), address.Key(envelope.Address)), err
 }
 
 // noteOnce stores an envelope unless it has done so before. Otherwise moving a mail would bring back a remark that was erased.

@@ -145,9 +145,9 @@ func (c *Client) AwaitLoaded(ctx context.Context) error {
 	return c.s.AwaitLoaded(ctx)
 }
 
-// WithOutboxWait returns a context whose changes have waited in an outbox for some time.
+// WithOutboxWait returns a context whose changes come from the outbox, where they have waited for some time.
 func (*Client) WithOutboxWait(ctx context.Context, waited time.Duration) context.Context {
-	return keeper.WithOutboxWait(ctx, event.Duration(waited))
+	return keeper.WithOutboxWait(keeper.FromOutbox(ctx), event.Duration(waited))
 }
 
 // LinkURL returns the URL with which links in messages begin, or "" if they have none.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -58,6 +59,15 @@ func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version 
 		return err
 	}
 	return c.Delete(ctx, w)
+}
+
+// DeletedAt returns when the wedding with a name was recently deleted, other than through the outbox. Otherwise it returns zero.
+func (c *Client) DeletedAt(ctx context.Context, name event.WeddingName) (time.Time, error) {
+	d, err := c.s.DeletionOf(ctx, name)
+	if d == nil || d.ByOutbox {
+		return time.Time{}, err
+	}
+	return d.At, nil
 }
 
 // transferSuppliers leaves the suppliers of a wedding that is about to be deleted to the possible duplicates that still need

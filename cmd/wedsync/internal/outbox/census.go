@@ -170,8 +170,8 @@ func (s *session) sightings(r row, net netRemovals) (all []sighting) {
 	for _, removal := range net.removals {
 		seen.Category = categoryOf(removal)
 		seen.saved = removal.Kind == "item" && removal.Field == "" && net.insertedItems > 0
-		replaced := seen.saved && r.isMark() && net.insertedItems >= net.deletedItems // a function's whole row may be an update
-		if !replaced && !slices.Contains(all, seen) {
+		seen.replaced = seen.saved && r.isMark() && net.insertedItems >= net.deletedItems // a function's whole row may be an update
+		if !slices.Contains(all, seen) {
 			all = append(all, seen)
 		}
 	}

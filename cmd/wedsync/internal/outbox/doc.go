@@ -26,6 +26,8 @@
 // Held rows also join those changes. A row is held if it would be incomplete without the removal, or if it gives the removed wedding
 // a new key (successor.go).
 //
+// A row that was inserted before an erasure or a deletion does not undo it; see erasure.go.
+//
 // A write that needs room in a full part of the log is set aside until there is room (room.go). It too joins each later change of its
 // subject, so that it cannot undo one.
 //

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
@@ -33,7 +32,7 @@ func (r *Reader) publish(ctx context.Context, rows []row) (done results, err err
 		switch {
 		case err != nil:
 			done.setAside(row, err, wait{})
-		case len(b.Channels) == 0, predatesErasure(row, b, erased):
+		case len(b.Channels) == 0, isErased(b, erased.Since(row.inserted)):
 			done.published.add(row)
 		default:
 			b.Waited = time.Since(row.inserted)
@@ -93,32 +92,4 @@ func (r *Reader) search(ctx context.Context, rows []row) (map[placement]bool, er
 		}
 	}
 	return stored, nil
-}
-
-// lastErasure returns when a wedding was last erased, or zero.
-func lastErasure(erased actors.Tombstones, name event.WeddingName) (at time.Time) {
-	if !erased.ErasedAfter(name, at) { // the usual case needs only one search
-		return at
-	}
-	for one := range slices.Chunk(erased, 1) {
-		if one.ErasedAfter(name, at) {
-			at = one[0].At
-		}
-	}
-	return at
-}
-
-// predatesErasure reports whether a row's event names a wedding that has been erased since the row was inserted.
-func predatesErasure(r row, b ingest.Broadcast, erased actors.Tombstones) bool {
-	return erased.AnyAfter(r.inserted) && slices.ContainsFunc(b.Channels, func(channel string) bool {
-		ev := &event.Event{Channel: channel, WeddingID: b.WeddingID, Payload: b.Payload}
-		return slices.ContainsFunc(ev.WeddingNames(nil), func(name event.WeddingName) bool { return erased.ErasedAfter(name, r.inserted) })
-	})
-}
-
-func (r *Reader) tombstones(ctx context.Context) (actors.Tombstones, error) {
-	if r.cfg.Erased == nil {
-		return nil, nil
-	}
-	return r.cfg.Erased(ctx)
 }

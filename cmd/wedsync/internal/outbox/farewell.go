@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"strings"
@@ -15,6 +16,7 @@ const (
 
 // farewell is the postponed removal of a contact. It would take the addresses at which the supplier has yet to hear that a booking has ended.
 type farewell struct {
+	began   time.Time // the wait
 	checkAt time.Time
 	// sent is the result of the last check. Two in a row must find no message, because one that is being enqueued shows nowhere.
 	sent bool
@@ -35,7 +37,8 @@ func (s *session) awaitsFarewell(ctx context.Context, c change) (bool, error) {
 		delete(s.farewells, *r.Change)
 	}
 	w, _ := last.write() // an invalid row removes nothing
-	waited := time.Since(last.inserted)
+	began := cmp.Or(before.began, last.pendingSince())
+	waited := time.Since(began)
 	removesContact := w.Operation == removeContact || c.lacksContact()
 	timedOut := waited > maxFarewellWait && !before.checkAt.IsZero()
 	if !removesContact || timedOut {
@@ -50,7 +53,7 @@ func (s *session) awaitsFarewell(ctx context.Context, c change) (bool, error) {
 		pause = min(max(waited/10, pause), time.Minute)
 	}
 	for _, r := range rows {
-		s.farewells[*r.Change] = farewell{checkAt: time.Now().Add(pause), sent: !needed}
+		s.farewells[*r.Change] = farewell{began: began, checkAt: time.Now().Add(pause), sent: !needed}
 	}
 	return true, nil
 }

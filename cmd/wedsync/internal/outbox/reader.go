@@ -33,6 +33,7 @@ type Log interface {
 type Weddings interface {
 	Lookup(id string) *wedding.Entry
 	Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, error)
+	DeletedAt(ctx context.Context, name event.WeddingName) (time.Time, error)
 	WithOutboxWait(ctx context.Context, waited time.Duration) context.Context
 }
 

@@ -49,6 +49,14 @@ func (r row) isMark() bool { return r.Mark != "" }
 
 func (r row) notifies() bool { return !r.Quiet }
 
+// pendingSince returns when the row's lag and latency began. The wait for a person is neither, so an approved row has just arrived.
+func (r row) pendingSince() time.Time {
+	if r.Approved {
+		return time.Now()
+	}
+	return r.inserted
+}
+
 func (r row) checkSize() error {
 	if r.Size > maxRowBytes {
 		return fmt.Errorf("the event is %d bytes; the limit is %d, and %d for its payload", r.Size, maxRowBytes, event.MaxPayloadBytes)

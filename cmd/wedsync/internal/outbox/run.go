@@ -203,8 +203,8 @@ func (s *session) noteLag(rows []row) {
 	if s.ahead.passing { // older rows are pending
 		return
 	}
-	first := slices.MinFunc(rows, func(a, b row) int { return a.inserted.Compare(b.inserted) })
-	s.update(func(s *state) { s.oldest = first.inserted })
+	first := slices.MinFunc(rows, func(a, b row) int { return a.pendingSince().Compare(b.pendingSince()) })
+	s.update(func(s *state) { s.oldest = first.pendingSince() })
 }
 
 // claim stores the log's position in some rows.

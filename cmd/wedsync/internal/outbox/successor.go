@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,29 +15,34 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// errSuccessor is the reason of the rows that are held because their wedding has only got a new key. They are retried like all marks.
-var errSuccessor = errors.New("it replaces a wedding with the same couple and start, and waits with that wedding's removal")
+// successorPrefix and a key are the reason of the rows that are held because the wedding with that key has only got a new one. They are
+// retried like all marks.
+const successorPrefix = "it waits with the removal of the wedding that it replaces, which has the same couple and start: "
+
+// predecessor returns the former key of the row's wedding, if the row is held for that reason.
+func (r row) predecessor() (key string, ok bool) { return strings.CutPrefix(r.Error, successorPrefix) }
 
 // mirror carries out some writes, unless they must wait for the removal of the wedding that they replace.
 func (s *session) mirror(ctx context.Context, writes api.Writes) (refusals []error, _ error) {
-	waits, err := s.succeedsWaiting(ctx, writes)
+	former, err := s.findPredecessor(ctx, writes)
 	if err != nil {
 		return nil, err
 	}
-	if !waits {
+	if former == "" {
 		return s.cfg.Mirror(ctx, writes)
 	}
 	for i := range writes.List {
 		writes.Guard.Hold(i)
-		refusals = append(refusals, errSuccessor)
+		refusals = append(refusals, errors.New(successorPrefix+former))
 	}
 	return refusals, nil
 }
 
-// succeedsWaiting reports whether some writes create a wedding with the couple and the start of one whose removal waits.
-func (s *session) succeedsWaiting(ctx context.Context, writes api.Writes) (bool, error) {
+// findPredecessor returns the key of a wedding whose removal waits, if some writes create one with its couple and start. Otherwise it
+// returns "".
+func (s *session) findPredecessor(ctx context.Context, writes api.Writes) (string, error) {
 	if writes.NoHold && !slices.ContainsFunc(writes.List, func(w api.Write) bool { return w.Held }) {
-		return false, nil
+		return "", nil
 	}
 	var couple, start string
 	for _, w := range writes.List {
@@ -46,15 +52,16 @@ func (s *session) succeedsWaiting(ctx context.Context, writes api.Writes) (bool,
 		}
 	}
 	if couple == "" || writes.Reading.Tables == "" || s.entryOf(writes.Wedding) != nil {
-		return false, nil
+		return "", nil
 	}
-	const deletionsSQL = `SELECT true FROM wedsync.outbox WHERE ` + waitsSQL + ` AND event -> 'waiting' @> '[{"action": "remove", "kind": "wedding"}]'`
-	if found, err := query(ctx, s.table, pgx.RowTo[bool], deletionsSQL+` LIMIT 1`); len(found) == 0 {
-		return false, err
+	const deletionsSQL = `SELECT event ->> 'wedding' FROM wedsync.outbox WHERE ` + waitsSQL + `
+		AND event -> 'waiting' @> '[{"action": "remove", "kind": "wedding"}]'`
+	if found, err := query(ctx, s.table, pgx.RowTo[string], deletionsSQL+` LIMIT 1`); len(found) == 0 {
+		return "", err
 	}
 	twins, err := s.cfg.Weddings.Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.Couple == couple && sameStart(e.Start, start) }})
 	if len(twins) == 0 {
-		return false, err
+		return "", err
 	}
 	var keys []string
 	for _, e := range twins {
@@ -62,8 +69,8 @@ func (s *session) succeedsWaiting(ctx context.Context, writes api.Writes) (bool,
 			keys = append(keys, id, event.ParseWeddingName(id).ID)
 		}
 	}
-	found, err := query(ctx, s.table, pgx.RowTo[bool], deletionsSQL+` AND event ->> 'wedding' = ANY($1::text[]) LIMIT 1`, keys)
-	return len(found) > 0, err
+	found, err := query(ctx, s.table, pgx.RowTo[string], deletionsSQL+` AND event ->> 'wedding' = ANY($1::text[]) LIMIT 1`, keys)
+	return cmp.Or(found...), err
 }
 
 // sameStart compares wedsync's start with the product's, which is a local time if it has no offset.

@@ -25,6 +25,9 @@ type sighting struct {
 	Unstaffed bool `json:"unstaffed,omitempty"`
 
 	saved bool // items were deleted and inserted together, as a planner's form does; that counts only within its transaction
+	// replaced is set if there are at least as many new items. It is a removal only if they turn out to be invalid, and so it counts only
+	// against others of its kind.
+	replaced bool
 }
 
 // categoryOf returns what the removals of one accident have in common. Lost bookings thus do not delay a real cancellation.
@@ -61,6 +64,9 @@ func (t *tally) isOneOfMany(s sighting) bool {
 	var near []sighting
 	for other := range t.all {
 		if other.Category != s.Category || other.Unstaffed != s.Unstaffed {
+			continue
+		}
+		if other.replaced && !s.replaced {
 			continue
 		}
 		if transactions[other.Transaction] == nil {

@@ -48,3 +48,15 @@ func TestTallyDoesNotBlameOthersForALargeTransaction(t *testing.T) {
 		t.Error("want only the removals of the large transaction to be many")
 	}
 }
+
+func TestTallyDoesNotBlameALossForSavedRunSheets(t *testing.T) {
+	t.Parallel()
+	var sightings []sighting
+	for i := range 10 {
+		sightings = append(sightings, sighting{Subject: strconv.Itoa(i), saved: true, replaced: i > 0})
+	}
+	counts := tally{pending: map[string][]sighting{"change": sightings}}
+	if counts.isOneOfMany(sightings[0]) || !counts.isOneOfMany(sightings[1]) {
+		t.Error("want only a replacement that turns out to be invalid to be one of many")
+	}
+}

@@ -22,8 +22,8 @@ const (
 	listedSQL = waitsSQL + ` AND event -> 'waiting' <> '[]'`
 	// waitIDSQL identifies the row together with its removals.
 	waitIDSQL = `left(md5(id::text || (event ->> 'waiting')), 12)`
-	// approveSQL makes the rows pending again. The wait for a person is neither lag nor latency.
-	approveSQL = `UPDATE wedsync.outbox SET error = NULL, created_at = clock_timestamp(), event = event || '{"approved": true}' WHERE ` + listedSQL
+	// approveSQL makes the rows pending again.
+	approveSQL = `UPDATE wedsync.outbox SET error = NULL, event = event || '{"approved": true}' WHERE ` + listedSQL
 )
 
 // wait is what a row keeps until an approval. It is zero for other rows.

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/upgrade"
@@ -59,7 +58,7 @@ func (c change) waited() time.Duration {
 	rows := c.pending()
 	for _, r := range slices.Backward(rows) {
 		if r.transaction() == rows[0].transaction() {
-			return time.Since(r.inserted)
+			return time.Since(r.pendingSince())
 		}
 	}
 	return 0
@@ -190,51 +189,61 @@ func receiptKey(rows []row) string {
 	return "outbox." + hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
-// write carries out the rows of one change, and returns the reasons for the invalid ones by ID. It drops the rows that were inserted
-// before their wedding was erased.
+// write carries out the rows of one change, and returns the reasons for the invalid ones by ID. It drops the values of the rows that
+// were inserted before their wedding was erased or deleted.
 func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[string]error, _ error) {
 	erased, err := s.tombstones(ctx)
 	if err != nil {
 		return nil, err
 	}
 	refusals = map[string]error{}
-	writes := api.Writes{Quiet: c.quiet(), OneOfMany: c.oneOfMany, Interrupted: c.interrupted()}
+	writes := api.Writes{Quiet: c.quiet(), OneOfMany: c.oneOfMany, Interrupted: c.interrupted(), Tombstones: erased}
 	writes.NoHold = s.cfg.Upgrade.Require(ctx, upgrade.AfterA8549827, "holding a write") != nil
 	reading := &writes.Reading
 	reading.Subject, reading.Tables, reading.Outdated, reading.At = c.subject, c.tables, c.outdated, time.Now()
 	var sent []row
+	var deleted time.Time
 	for _, row := range c.rows {
 		w, err := row.write()
 		if err != nil && row.isMark() && c.tables != "" { // such a mark is too large, but the tables have its values
 			w, err = checkOf(c.subject), nil
 			reading.Outdated = false
 		}
-		if len(sent) == 0 {
+		if err == nil && len(sent) == 0 {
 			writes.Wedding = string(w.Wedding)
+			reading.Erased = lastErasure(erased, writes.Wedding, c.rows)
+			if deleted, err = s.lastDeletion(ctx, writes.Wedding); err != nil {
+				return nil, err
+			}
 		}
-		name := event.ParseWeddingName(writes.Wedding)
-		reading.Erased = lastErasure(erased, name)
-		switch {
-		case err != nil:
+		if err == nil && string(w.Wedding) != writes.Wedding {
+			err = errors.New("an earlier row of its change is about another wedding; leave out the change")
+		}
+		if err != nil {
 			refusals[row.ID] = err
-		case string(w.Wedding) != writes.Wedding:
-			refusals[row.ID] = errors.New("an earlier row of its change is about another wedding; leave out the change")
-		case erased.ErasedAfter(name, row.inserted):
-			s.cfg.Logger.Info().Int64("row", row.Seq).Msg("dropping a row of the outbox, because its wedding has been erased since")
-		default:
-			if !reading.Erased.IsZero() { // a later write brings back only what it changes
-				w.Unchanged = nil
-			}
-			given, refusal := w.forAPI(), row.refusal()
-			if row.wait.held {
-				given.Held, given.HeldAt = true, w.HeldAt
-				refusal = ""
-				writes.Quiet = writes.Quiet && row.Quiet
-			}
-			writes.List = append(writes.List, given)
-			reading.AddRow(row.Mark, refusal)
-			sent = append(sent, row)
+			continue
 		}
+		if reading.Erased.After(row.inserted) || deleted.After(row.inserted) {
+			s.cfg.Logger.Info().Int64("row", row.Seq).Msg("dropping a row of the outbox, because its wedding has been erased or deleted since")
+			if !row.isMark() || c.tables == "" {
+				continue
+			}
+			reading.Deleted = !deleted.IsZero()
+			w, row.wait = checkOf(c.subject), wait{} // the baseline must note the tables' values, or a later load would write them
+		}
+		if !reading.Erased.IsZero() { // a later write brings back only what it changes
+			w.Unchanged = nil
+		}
+		given, refusal := w.forAPI(), row.refusal()
+		given.Inserted = row.inserted
+		if row.wait.held {
+			given.Held, given.HeldAt = true, w.HeldAt
+			refusal = ""
+			writes.Quiet = writes.Quiet && row.Quiet
+		}
+		writes.List = append(writes.List, given)
+		reading.AddRow(row.Mark, refusal)
+		sent = append(sent, row)
 	}
 	if len(sent) == 0 {
 		return refusals, nil
@@ -247,7 +256,7 @@ func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[s
 		return nil, err
 	}
 	if writes.Quiet {
-		ctx = priority.NewContext(ctx, priority.Bulk)
+		ctx = s.cfg.Weddings.WithOutboxWait(priority.NewContext(ctx, priority.Bulk), 0)
 	} else {
 		ctx = s.cfg.Weddings.WithOutboxWait(ctx, c.waited())
 	}

@@ -29,7 +29,7 @@ func (m *mirror) mayRemove() bool {
 	return false
 }
 
-// runGuarded carries out writes that have no [Reading], except for the removals that must wait.
+// runGuarded carries out writes that have no [Reading], except for erased data and the removals that must wait.
 func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
 	s := &subject{env: m.Env, tables: &tables{}, id: m.Wedding}
 	if m.Wedding == "" {
@@ -38,12 +38,14 @@ func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
 	if err := s.refresh(ctx); err != nil {
 		return nil, err
 	}
+	m.Writes = s.withoutErased(m.Writes)
 	var steps []step
 	for i := range m.List {
-		steps = slices.Concat(steps, s.resume(m.Writes, i), m.outstanding(i))
+		steps = slices.Concat(steps, s.resume(m.Writes, i), s.outstanding(m.Writes, i))
 	}
+	steps = dropOverridden(steps)
 	p := &plan{subject: s}
-	v, err := p.review(ctx, m.Writes, dropOverridden(steps))
+	v, err := p.review(ctx, m.Writes, newMirror(m.Env, m.withSteps(steps)), steps)
 	if err != nil {
 		return nil, err
 	}

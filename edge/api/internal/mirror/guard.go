@@ -62,12 +62,18 @@ func (s *subject) resume(writes Writes, at int) (steps []step) {
 }
 
 // outstanding returns a step for the part of a write that has yet to take effect, without its waiting removals. It may return none.
-func (w Writes) outstanding(at int) []step {
-	waiting := removalList(w.waitingAt(at))
-	if len(waiting) > 0 && !w.List[at].Held {
+//
+// A removal waits only if wedsync has its subject. If that is missing, it was erased or deleted during the wait, and nothing that has
+// been held may create it again. After an interruption, the writes themselves may have removed it.
+func (s *subject) outstanding(writes Writes, at int) []step {
+	w, waiting := writes.List[at], removalList(writes.waitingAt(at))
+	if len(waiting) > 0 && !w.Held {
 		return nil
 	}
-	return waiting.leaveOut([]step{{Write: w.List[at], at: at}})
+	if w.Held && writes.Interrupted == nil && !s.exists() && len(writes.allWaiting()) > 0 {
+		return nil
+	}
+	return waiting.leaveOut([]step{{Write: w, at: at}})
 }
 
 func overridden(r OutboxRemoval, by []step) bool {
@@ -92,9 +98,9 @@ type verdict struct {
 	waiting removalList
 }
 
-// review decides which removals among some steps must wait.
-func (p *plan) review(ctx context.Context, writes Writes, steps []step) (v verdict, err error) {
-	reported, unreported := p.removals(steps, writes.allWaiting())
+// review decides which removals among some steps must wait. trial is a mirror of those steps, which it uses up.
+func (p *plan) review(ctx context.Context, writes Writes, trial *mirror, steps []step) (v verdict, err error) {
+	reported, unreported := p.removals(steps, writes.allWaiting(), p.replacesItems(ctx, trial))
 	v = verdict{steps: steps, all: slices.Concat(reported, unreported)}
 	if writes.Guard == nil || len(v.all) == 0 {
 		return v, nil
@@ -119,8 +125,7 @@ func (v verdict) keep(writes Writes, reasons reasonsByWrite) (added []string) {
 
 // removals returns what some steps would take from wedsync, according to whether a trigger or a function has reported it.
 // New items do not excuse a removal that has waited earlier, because they may have nothing to do with it.
-func (p *plan) removals(steps []step, earlier removalList) (reported, unreported []OutboxRemoval) {
-	replaced := p.replacesItems(steps)
+func (p *plan) removals(steps []step, earlier removalList, replaced bool) (reported, unreported []OutboxRemoval) {
 	for i, s := range steps {
 		for _, r := range s.Removals() {
 			switch {

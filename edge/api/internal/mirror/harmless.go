@@ -8,27 +8,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// replacesItems reports whether some steps add at least as many items as they remove, as a form does that saves a run sheet with new IDs.
-func (s *subject) replacesItems(steps []step) bool {
-	balance := map[rowKey]int{}
-	for _, step := range steps {
-		switch key := step.row(); {
-		case key.kind != kindItem:
-		case step.removes() && s.held[key]:
-			balance[key] = -1
-		case !step.removes() && s.isNew(key):
-			balance[key] = 1
-		default:
-			delete(balance, key)
-		}
-	}
-	total := 0
-	for _, n := range balance {
-		total += n
-	}
-	return total >= 0
-}
-
 // isHarmless reports whether a removal from a wedding sends no message and discards no work.
 func (s *subject) isHarmless(r OutboxRemoval) bool {
 	w := s.wedding

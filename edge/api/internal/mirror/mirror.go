@@ -7,7 +7,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -22,6 +24,8 @@ type Write struct {
 	Held bool
 	// HeldAt is the log's position when the write was first held, or nil. Facts that have been stated since keep their values.
 	HeldAt *uint64
+	// Inserted is when the product made the write.
+	Inserted time.Time
 }
 
 // Writes are the writes of one transaction to one wedding, or to contacts.
@@ -34,6 +38,8 @@ type Writes struct {
 	Interrupted *uint64
 	// Reading is set if some of them are marks.
 	Reading Reading
+	// Tombstones are the recent erasures. A write loses the data of the people who were erased after it was made.
+	Tombstones actors.Tombstones
 	// Guard is optional. Without it, no removal waits.
 	Guard Guard
 	// NoHold is set while a node runs that would misread held writes. Removals then wait alone, unless a write is held already.
@@ -96,7 +102,7 @@ func apply(ctx context.Context, env Env, writes Writes) (refusals []error, err e
 			return m.refusals, m.refuseIfInvalid(m.unrefused(), err)
 		}
 	}
-	if m.Guard != nil && m.mayRemove() {
+	if m.Guard != nil && m.mayRemove() || m.predatesErasure() {
 		return m.runGuarded(ctx)
 	}
 	err = m.run(ctx)

@@ -17,10 +17,14 @@ func (m *mirror) writeContact(ctx context.Context, n *netChange) (err error) {
 	if n.removed {
 		return unless(problem.ContactUnknown, m.DeleteContact(ctx, id))
 	}
+	given := n.given(!contacts.EverStored(owner)) // an erased contact must not return with an unrelated change
+	if len(given) == 0 {
+		return nil
+	}
 	defer m.AuditContact(ctx, id)("", &err)
 	var change resource.ContactChange
 	var email, mobile *string
-	err = n.given(!contacts.EverStored(owner)).decode(map[string]any{ // an erased contact must not return with an unrelated change
+	err = given.decode(map[string]any{
 		"name": &change.Name, "role": &change.Role, "language": &change.Language, "timeZone": &change.TimeZone, "quietHours": &change.QuietHours,
 		"prefers": &change.Prefers, "addresses": &change.Addresses, "email": &email, "mobile": &mobile,
 	})

@@ -46,7 +46,8 @@ func reconcile(ctx context.Context, env Env, writes Writes) ([]error, error) {
 	if expired, err := s.hasExpired(ctx); expired || err != nil {
 		return make([]error, len(writes.List)), err
 	}
-	r, err := planGuarded(ctx, s, writes)
+	s.base.Existed = s.base.Existed || writes.Reading.Deleted
+	r, err := planGuarded(ctx, s, s.withoutErased(writes))
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +74,7 @@ func reconcile(ctx context.Context, env Env, writes Writes) ([]error, error) {
 func planGuarded(ctx context.Context, s *subject, writes Writes) (*reconciliation, error) {
 	base := s.base.clone() // planning can change it
 	first := newReconciliation(s, writes, nil)
-	v, err := first.review(ctx, writes, first.steps)
+	v, err := first.review(ctx, writes, first.mirror(), first.steps)
 	if err != nil || len(v.waiting) == 0 {
 		return first, err
 	}
@@ -99,11 +100,12 @@ func newReconciliation(s *subject, writes Writes, waiting removalList) *reconcil
 	r := &reconciliation{plan: p, given: writes, lastMark: map[rowKey]int{}, reasons: make(reasonsByWrite, len(writes.List))}
 	for i, from := range writes.Reading.origins {
 		r.takeWaiting(i, from)
-		for _, s := range writes.outstanding(i) {
-			r.take(i, s.Write, from)
+		for _, rest := range s.outstanding(writes, i) {
+			r.take(i, rest.Write, from)
 		}
 	}
 	p.followErasure(writes.Reading)
+	p.noteErasedPeople(writes.Tombstones.Since(p.base.At))
 	p.derive()
 	if p.lacks(weddingRow) && p.wasInTables(weddingRow) && !waiting.removes(weddingRow) {
 		p.noteTold(writes.Quiet)

@@ -15,6 +15,7 @@ type Reading struct {
 	At       time.Time // in real time
 	Outdated bool      // the tables also show transactions that follow the writes
 	Erased   time.Time // when the wedding was last erased, if that was recently
+	Deleted  bool      // the wedding was deleted in wedsync after one of the marks had been inserted
 
 	origins []origin // by index in Writes.List
 }

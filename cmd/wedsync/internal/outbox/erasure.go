@@ -1,0 +1,54 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/ingest"
+)
+
+func (r *Reader) tombstones(ctx context.Context) (actors.Tombstones, error) {
+	if r.cfg.Erased == nil {
+		return nil, nil
+	}
+	return r.cfg.Erased(ctx)
+}
+
+// isErased reports whether any of some erasures would have removed an event from the log.
+func isErased(b ingest.Broadcast, erased actors.Tombstones) bool {
+	if len(erased) == 0 {
+		return false
+	}
+	agency := event.AgencyIn(b.WeddingID)
+	for _, channel := range b.Channels {
+		ev := &event.Event{Channel: channel, WeddingID: b.WeddingID, Payload: b.Payload}
+		if slices.ContainsFunc(ev.WeddingNames(nil), func(name event.WeddingName) bool { return !erased.ErasedAt(name).IsZero() }) {
+			return true
+		}
+		agency = cmp.Or(agency, event.AgencyIn(channel))
+	}
+	return erased.Mention(agency, b.Payload)
+}
+
+// lastErasure returns when the wedding with a key, or the one that a change's rows give that key, was last erased.
+func lastErasure(erased actors.Tombstones, key string, rows []row) time.Time {
+	at := erased.ErasedAt(event.ParseWeddingName(key))
+	for _, r := range rows {
+		if former, ok := r.predecessor(); ok {
+			at = slices.MaxFunc([]time.Time{at, erased.ErasedAt(event.ParseWeddingName(former))}, time.Time.Compare)
+		}
+	}
+	return at
+}
+
+// lastDeletion returns when a missing wedding was deleted in wedsync, or zero.
+func (s *session) lastDeletion(ctx context.Context, key string) (time.Time, error) {
+	if key == "" || s.entryOf(key) != nil {
+		return time.Time{}, nil
+	}
+	return s.cfg.Weddings.DeletedAt(ctx, event.ParseWeddingName(key))
+}
