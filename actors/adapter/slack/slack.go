@@ -212,10 +212,9 @@ func (c *slackConn) classifyHook(a *event.Answer, text string) contract.Verdict 
 		v.Kind = contract.KindPause
 	}
 	if protocol.IsCode(text) {
-		v.Reason = text
-	} else {
-		v.Detail = protocol.Detail(text, c.hook.Reveal(), c.hookPath())
+		v.Reason, text = text, v.Detail
 	}
+	v.Detail = protocol.Detail(text, c.hook.Reveal(), c.hookPath())
 	return v
 }
 
@@ -225,9 +224,7 @@ func (c *slackConn) unreadable(a *event.Answer, text string) contract.Verdict {
 	if v.Kind == contract.KindDelivered {
 		v = contract.Verdict{Kind: contract.KindRetry, Reason: "unexpected_answer", Fault: true}
 	}
-	if v.Detail == "" {
-		v.Detail = protocol.Detail(text, c.hook.Reveal(), c.hookPath(), c.token.Reveal())
-	}
+	v.Detail = protocol.Detail(cmp.Or(v.Detail, text), c.hook.Reveal(), c.hookPath(), c.token.Reveal())
 	return v
 }
 

@@ -120,6 +120,7 @@ func TestTripleseatWithoutToken(t *testing.T) {
 		"its secret in the page": {event.Answer{Status: 401, Body: []byte("<p>" + echo)}, contract.Verdict{Kind: contract.KindPause, Reason: "http_401"}},
 		"a page to log in":       {event.Answer{Status: 200, Body: []byte(`<html>`)}, contract.Verdict{Kind: contract.KindRetry, Reason: "unexpected_answer", Fault: true}},
 		"no token":               {event.Answer{Status: 200, Body: []byte(`{"token_type":"Bearer"}`)}, contract.Verdict{Kind: contract.KindRetry, Reason: "unexpected_answer", Fault: true}},
+		"unreadable lifetime":    {event.Answer{Status: 200, Body: []byte(`{"access_token":"at-LIVE","refresh_token":"rt-LIVE","expires_in":{}}`)}, contract.Verdict{Kind: contract.KindRetry, Reason: "unexpected_answer", Fault: true}},
 		"no token that can be":   {event.Answer{Status: 200, Body: []byte(`{"access_token":"a\nb"}`)}, contract.Verdict{Kind: contract.KindRetry, Reason: "unexpected_answer", Fault: true}},
 		"broken off":             {event.Answer{Status: 200, Body: []byte(`{"access`), Err: errors.New("reset")}, contract.Verdict{Kind: contract.KindRetry, Reason: "unexpected_answer", Fault: true}},
 		"down":                   {event.Answer{Status: 503, Header: http.Header{"Retry-After": {"9"}}}, contract.Verdict{Kind: contract.KindRetry, Reason: "http_503", Fault: true, RetryAfter: 9 * time.Second}},
@@ -129,6 +130,9 @@ func TestTripleseatWithoutToken(t *testing.T) {
 		answer, v := r.try(t.Context(), t, func(context.Context, *event.Call) *event.Answer { return &test.answer })
 		if answer.Err == nil || !strings.HasPrefix(answer.Err.Error(), "no access token: ") || strings.Contains(v.Detail, echo) {
 			t.Errorf("%s: %v, verdict %+v", name, answer.Err, v)
+		}
+		if strings.Contains(v.Detail, "LIVE") {
+			t.Errorf("%s: detail %q quotes a token", name, v.Detail)
 		}
 		if test.answer.Status != 0 && !strings.HasPrefix(v.Detail, "no access token: ") {
 			t.Errorf("%s: detail %q does not say that it is about the token", name, v.Detail)

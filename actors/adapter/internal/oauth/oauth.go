@@ -235,12 +235,14 @@ var ErrNoToken = errors.New("no access token")
 // Verdict classifies a failed response from the token endpoint. A permanent rejection affects every delivery,
 // so it pauses the integration.
 func (t *Tokens) Verdict(a *event.Answer) contract.Verdict {
-	v := protocol.ByStatus(a)
+	v, words := protocol.ByStatus(a), string(a.Body)
 	switch {
 	case a.Status == 0:
 		return v
 	case v.Kind == contract.KindDelivered:
 		v = contract.Verdict{Kind: contract.KindRetry, Fault: true, Reason: "unexpected_answer"}
+		words = fmt.Sprintf("the token endpoint's response has status %d and is not shown, because it may contain tokens; "+
+			"it must be JSON with access_token, and any expires_in must be a number of seconds", a.Status)
 	case v.Kind == contract.KindDead:
 		v.Kind = contract.KindPause
 	}
@@ -250,7 +252,7 @@ func (t *Tokens) Verdict(a *event.Answer) contract.Verdict {
 	if json.Unmarshal(a.Body, &refusal) == nil && protocol.IsCode(refusal.Error) {
 		v.Reason = refusal.Error
 	}
-	v.Detail = plain.Clip("no access token: "+protocol.Detail(string(a.Body), t.Secrets()...), protocol.MaxDetail)
+	v.Detail = plain.Clip("no access token: "+protocol.Detail(words, t.Secrets()...), protocol.MaxDetail)
 	return v
 }
 

@@ -76,12 +76,7 @@ const MaxDetail = 1 << 10
 // Detail converts a vendor's message to a Verdict.Detail: one line of valid UTF-8, at most 1 KiB long. It
 // redacts the secrets, in case the vendor echoed them.
 func Detail(words string, secrets ...string) string {
-	words = plain.Clip(words, 4*MaxDetail)
-	for _, s := range secrets {
-		if s != "" {
-			words = strings.ReplaceAll(words, s, "[secret]")
-		}
-	}
+	words = event.MaskSecrets(plain.Clip(words, 4*MaxDetail), secrets...)
 	return plain.Clip(plain.OneLine(words), MaxDetail)
 }
 

@@ -1,0 +1,32 @@
+package event_test
+
+import (
+	"encoding/base64"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+func TestMaskSecrets(t *testing.T) {
+	t.Parallel()
+	const secret = `Zx8+LIVE/q: "y"??>==`
+	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+	for _, echo := range []string{
+		secret, url.QueryEscape(secret), url.PathEscape(secret), url.QueryEscape(url.PathEscape(secret)),
+		strings.ReplaceAll(url.QueryEscape(secret), "+", "%20"), strings.ReplaceAll(secret, `"`, `\"`),
+		encode(secret), url.QueryEscape(encode(secret)), base64.RawURLEncoding.EncodeToString([]byte(secret)),
+		encode("a:" + secret), encode("ab:" + secret), encode("abc:" + secret),
+	} {
+		got := event.MaskSecrets("bad header "+echo+" here", "", secret)
+		before, after, masked := strings.Cut(got, "[secret]")
+		if !masked || len(before) > len("bad header ")+8 || len(after) > len(" here")+4 {
+			t.Errorf("%s is masked as %q", echo, got)
+		}
+	}
+	other := "the date is missing: " + encode("another text") + " a%20b"
+	if got := event.MaskSecrets(other, "", " ", secret); got != other {
+		t.Errorf("a text without secrets becomes %q", got)
+	}
+}
