@@ -32,6 +32,9 @@ func Exchange(ctx context.Context, conn Connection, call *event.Call, now time.T
 // NewSecret generates a Standard Webhooks secret from 32 random bytes.
 func NewSecret() event.Secret { return protocol.NewSecret() }
 
+// SecretFrom returns the Standard Webhooks secret with the given key.
+func SecretFrom(key [32]byte) event.Secret { return protocol.SecretFrom(key) }
+
 // ReceiptOf extracts the delivery receipt from a delivery.status event that a vendor's webhook produced. It
 // returns false for any other event. The receipt's Vendor is not set. The vendor's message ID and the recipient
 // are left out, because both identify a person.

@@ -106,6 +106,12 @@ func TestSettingsAreCheckedAndStored(t *testing.T) {
 		t.Errorf("saving over a concurrent change: %d %s", got.status, got.body)
 	}
 	form.Set("revision", revision.FindStringSubmatch(strings.ReplaceAll(stored.body, `type="hidden" `, ""))[1])
+	form.Set("secrets.signing", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")
+	stored = b.post("/admin/integration/a/settings", form, htmx()...)
+	if !regexp.MustCompile(`<input id="secrets.signing"[^>]*hx-swap-oob`).MatchString(stored.body) {
+		t.Errorf("the secret stays in the form: %s", stored.body)
+	}
+	form.Set("revision", revision.FindStringSubmatch(strings.ReplaceAll(stored.body, `type="hidden" `, ""))[1])
 	form.Set("secrets.signing", "not one")
 	if got := b.post("/admin/integration/a/settings", form, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, "secrets.signing") || strings.Contains(got.body, "not one") {
 		t.Errorf("invalid secret: %d %s", got.status, got.body)
@@ -134,6 +140,34 @@ func TestSecretsAreShownOnce(t *testing.T) {
 	}
 	if got := b.post("/admin/integration/a/secrets/nothing/rotate", url.Values{}, htmx()...); got.status != http.StatusUnprocessableEntity {
 		t.Errorf("unknown secret: %d", got.status)
+	}
+}
+
+func TestASecondClickKeepsTheVendorsSecret(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.connect(t, "a", nil)
+	b := n.signedIn(t, adminKey)
+	formIn := func(body string) url.Values {
+		return url.Values{"rotation": {regexp.MustCompile(`name="rotation" value="(\w+)"`).FindStringSubmatch(body)[1]}}
+	}
+	rotate := func(form url.Values) string {
+		return regexp.MustCompile(`whsec_[^<]+`).FindString(b.post("/admin/integration/a/secrets/signing/rotate", form, htmx()...).body)
+	}
+	form := formIn(b.get("/admin/integration/a?tab=settings").body)
+	first, second := rotate(form), rotate(form)
+	if first == "" || second != first {
+		t.Errorf("a double click shows %q and %q", first, second)
+	}
+	if got := b.post("/admin/integration/a/test", url.Values{}, htmx()...); len(n.sim.Received()) != 1 {
+		t.Errorf("the vendor does not accept the test: %s", got.body)
+	}
+	next := formIn(b.post("/admin/integration/a/secrets/retire", url.Values{}, htmx()...).body)
+	if third := rotate(next); third == "" || third == first {
+		t.Errorf("the next rotation shows %q after %q", third, first)
+	}
+	if got := b.post("/admin/integration/a/secrets/signing/rotate", form, htmx()...); got.status != http.StatusConflict {
+		t.Errorf("the first form again: %d %s", got.status, got.body)
 	}
 }
 

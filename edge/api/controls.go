@@ -206,8 +206,12 @@ func (a *API) rotateSecret(ctx context.Context, in *rotateInput) (_ *body[madeSe
 	if !slices.ContainsFunc(vendor.Describe().Secrets, func(f adapter.Field) bool { return f.Name == in.Name && f.Makeable }) {
 		return nil, problem.New(problem.SecretsInvalid, "%s has no secret %.80q that wedsync can generate; get the value from the vendor and set it", e.Integration.Vendor, in.Name)
 	}
-	made := adapter.NewSecret()
-	if err := a.replaceSecrets(ctx, in.ID, map[string]event.Secret{in.Name: made}, in.Overlap); err != nil {
+	made := secretFor(ctx, in.ID, in.Name)
+	err = a.replaceSecrets(ctx, in.ID, map[string]event.Secret{in.Name: made}, in.Overlap)
+	if invalid, ok := errors.AsType[*event.FieldError](err); ok && invalid.Field == SecretField+in.Name {
+		return nil, problem.New(problem.Conflict, "the secret from this form has since been replaced; open the page again to generate another")
+	}
+	if err != nil {
 		return nil, notFoundAsProblem(err, in.ID)
 	}
 	return &body[madeSecret]{madeSecret{in.Name, made.Reveal()}}, nil

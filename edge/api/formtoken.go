@@ -6,6 +6,8 @@ import (
 	"encoding/base32"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -21,6 +23,21 @@ func idFor(ctx context.Context, prefix string) string {
 	}
 	sum := sha256.Sum256([]byte(callerOf(ctx).Rights() + "\x00" + token))
 	return prefix + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10]))
+}
+
+// secretFor returns a new value for an integration's secret. If the context has a form token, the value is derived from that
+// token, so that submitting the form twice rotates the secret only once. Such a token must never appear in a URL.
+func secretFor(ctx context.Context, id, name string) event.Secret {
+	token, _ := ctx.Value(onceKey{}).(string)
+	if token == "" {
+		return adapter.NewSecret()
+	}
+	return adapter.SecretFrom(sha256.Sum256([]byte("secret\x00" + id + "\x00" + name + "\x00" + token)))
+}
+
+// RotateSecretOnce is like [Local.RotateSecret], but generates only one secret per form token.
+func (l Local) RotateSecretOnce(ctx context.Context, token, id, name string) (event.Secret, error) {
+	return l.RotateSecret(context.WithValue(ctx, onceKey{}, token), id, name)
 }
 
 // once returns the object that the form already created, or creates it.

@@ -224,10 +224,10 @@ func tryAgainNow(v *visit, s *system) error {
 	return v.tryNow(s)
 }
 
-// makeSecret generates a secret and shows it once. The previous secret keeps working until the next rotation.
+// makeSecret generates a secret and shows it. A reload shows the same one. The previous secret keeps working until the next rotation.
 func makeSecret(v *visit, s *system) (err error) {
 	s.name = v.PathValue("name")
-	if s.made, err = v.RotateSecret(v.Context(), s.ID, s.name); err == nil {
+	if s.made, err = v.RotateSecretOnce(v.Context(), v.PostFormValue("rotation"), s.ID, s.name); err == nil {
 		s.Problems = fixable(&s.desc, s.Problems)
 	}
 	return err

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -33,7 +34,10 @@ func TestSupplierConnectsSystem(t *testing.T) {
 	}
 	alice.post(path+"/test", url.Values{"type": {"timeline.updated"}}).shows(t, "rejected the test (error 401)")
 	n.publish(t, "42", "timeline.updated", `{"coupleId":"c1"}`) // stays pending
-	alice.post(path+"/secret/signing", nil).shows(t, "whsec_", "will not be shown again")
+	form := url.Values{"rotation": {regexp.MustCompile(`name="rotation" value="(\w+)"`).FindStringSubmatch(alice.get(path).body)[1]}}
+	created := alice.post(path+"/secret/signing", form)
+	created.shows(t, "whsec_", "will not be shown again")
+	alice.post(path+"/secret/signing", form).shows(t, regexp.MustCompile(`whsec_[^"]+`).FindString(created.body)) // a reload
 	alice.get(path).hides(t, "whsec_")
 	// The simulator accepts only its own secret.
 	must(t, n.registry.SetSecrets(t.Context(), stored.ID, map[string]event.Secret{"signing": secrets.Current("signing")}))

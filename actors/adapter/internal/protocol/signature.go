@@ -61,6 +61,11 @@ const SecretPrefix = "whsec_"
 func NewSecret() event.Secret {
 	var key [32]byte
 	_, _ = rand.Read(key[:]) // it never fails
+	return SecretFrom(key)
+}
+
+// SecretFrom returns the Standard Webhooks secret with the given key.
+func SecretFrom(key [32]byte) event.Secret {
 	return event.SecretOf(SecretPrefix + base64.StdEncoding.EncodeToString(key[:]))
 }
 

@@ -18,7 +18,7 @@ func (h *Handler) routeSettings(s *site.Router) {
 	s.Act(integrationPath+"/settings", site.About(pathIntegration, h.saveSettings))
 	s.Act(integrationPath+"/secrets/{name}/rotate", h.rotateSecret)
 	s.Act(integrationPath+"/secrets/retire", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Old secrets retired. They are no longer used to sign or verify."), v.RetireSecrets(v.Context(), v.PathValue("id"))
+		return retired(), v.RetireSecrets(v.Context(), v.PathValue("id"))
 	})
 }
 
@@ -60,7 +60,8 @@ func (h *Handler) saveSettings(v *site.Visit, x *integrationView) (_ templ.Compo
 	if err != nil {
 		return nil, err
 	}
-	if secrets := api.SecretsOf(v.PostForm, d.Secrets); len(secrets) > 0 {
+	secrets := api.SecretsOf(v.PostForm, d.Secrets)
+	if len(secrets) > 0 {
 		if err := v.SetSecrets(v.Context(), in.ID, secrets); err != nil {
 			return nil, err
 		}
@@ -68,7 +69,7 @@ func (h *Handler) saveSettings(v *site.Visit, x *integrationView) (_ templ.Compo
 			return nil, err
 		}
 	}
-	return saved(d, stored), nil
+	return saved(d, stored, secrets), nil
 }
 
 // settingsNow lists the stored settings that differ from the form, one per line.
@@ -84,10 +85,10 @@ func settingsNow(d adapter.Description, theirs, own *api.Integration) []string {
 	return told
 }
 
-// rotateSecret generates a new secret and shows it once.
+// rotateSecret generates a new secret and shows it. A repeated request shows the same one.
 func (h *Handler) rotateSecret(v *site.Visit) (templ.Component, error) {
 	name := v.PathValue("name")
-	made, err := v.RotateSecret(v.Context(), v.PathValue("id"), name)
+	made, err := v.RotateSecretOnce(v.Context(), v.PostFormValue("rotation"), v.PathValue("id"), name)
 	return newSecret(name, made.Reveal()), err
 }
 
