@@ -17,10 +17,24 @@ import (
 
 var personName = regexp.MustCompile(`^[^/\p{Cc}]{1,64}$`)
 
+// RoleError reports an invitation of a person who already has another role.
+type RoleError struct{ Email, Role string }
+
+func (e *RoleError) Error() string { return e.Email + " is already invited as " + e.Role }
+
 // Invite stores the person with in's address, name, role and owner, under the rules of [Keyring.Create]. She expires
-// with the caller. If her owner already has a person with that address, Invite changes her and returns her former role.
-// Concurrent calls store one person, also on different nodes.
+// with the caller. If her owner already has a person with that address, Invite renews her, or returns a *RoleError if
+// she has another role. Concurrent calls store one person, also on different nodes.
 func (p *People) Invite(ctx context.Context, by *Caller, in Key) (k Key, former string, err error) {
+	return p.store(ctx, by, in, false)
+}
+
+// Assign is like Invite, but also changes an existing person's role. It returns her former role.
+func (p *People) Assign(ctx context.Context, by *Caller, in Key) (k Key, former string, err error) {
+	return p.store(ctx, by, in, true)
+}
+
+func (p *People) store(ctx context.Context, by *Caller, in Key, changeRole bool) (k Key, former string, err error) {
 	wanted, err := p.invitee(by, in)
 	if err != nil {
 		return Key{}, "", err
@@ -30,6 +44,9 @@ func (p *People) Invite(ctx context.Context, by *Caller, in Key) (k Key, former 
 		seen := keys.applied()
 		if stored := keys.recordsOf(by, &wanted); len(stored) > 0 {
 			former = formerRole(former, stored)
+			if former != wanted.Role && !changeRole {
+				return Key{}, "", &RoleError{wanted.Email, former}
+			}
 			k, err = p.change(ctx, by, stored, wanted)
 		} else {
 			k, err = p.create(ctx, by, wanted)

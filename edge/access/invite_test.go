@@ -61,7 +61,8 @@ func TestPersonWhoIsStoredTwiceCountsAsOne(t *testing.T) {
 	if _, err := one.keys.Revoke(t.Context(), planner, first.ID); !errors.As(err, new(*access.ExceedsError)) || len(one.keys.Keys(admin)) != 4 {
 		t.Errorf("a planner removes a viewer who is also an admin: %v", err)
 	}
-	one.invite(t, admin, katrin, access.RoleViewer, nil)
+	_, _, err := one.Assign(t.Context(), admin, access.Key{Email: katrin, Name: "Katrin", Role: access.RoleViewer})
+	must(t, err)
 	who, err := one.Sessions.Find(token)
 	must(t, err)
 	if who.Has(access.WeddingsWrite) {

@@ -151,7 +151,7 @@ func TestOnlyACodeTiesASubjectToAnAddress(t *testing.T) {
 	}
 	_, err := one.CheckCode(t.Context(), access.Attempt{Email: katrin, Browser: "own"}, code)
 	must(t, err)
-	one.invite(t, admin, katrin, access.RoleViewer, map[string]string{"agencyId": "a"}) // keeps the subject
+	one.invite(t, admin, katrin, access.RolePlanner, map[string]string{"agencyId": "a"}) // keeps the subject
 	one.invite(t, admin, katrin, access.RoleViewer, map[string]string{"agencyId": "b"}) // needs a new code
 	if own, other := identified(a.Subject), identified("https://id.test 8"); own != 1 || other != 0 {
 		t.Errorf("her subject has %d entrances, and another has %d", own, other)
@@ -179,7 +179,7 @@ func TestPeopleFollowTheRulesOfKeys(t *testing.T) {
 		"invites to another agency": {Email: stranger.Email, Role: access.RoleViewer, Owner: stranger.Owner},
 	} {
 		in.Name = "N"
-		if _, _, err := one.Invite(t.Context(), planner, in); !errors.As(err, new(*access.ExceedsError)) {
+		if _, _, err := one.Assign(t.Context(), planner, in); !errors.As(err, new(*access.ExceedsError)) {
 			t.Errorf("a planner %s: %v", what, err)
 		}
 	}
@@ -250,7 +250,11 @@ func TestRoleAndRemovalApplyToOpenSessions(t *testing.T) {
 	admin := access.Everybody("x")
 	id := one.invite(t, admin, katrin, access.RolePlanner, nil).ID
 	_, token := one.signIn(t, id)
-	changed, former, err := one.Invite(t.Context(), admin, access.Key{Email: katrin, Name: "Katrin Roth", Role: access.RoleViewer})
+	_, _, err := one.Invite(t.Context(), admin, access.Key{Email: strings.ToUpper(katrin), Name: "Katrin Roth", Role: access.RoleViewer})
+	if k, _ := one.keys.Key(admin, id); !errors.As(err, new(*access.RoleError)) || k.Role != access.RolePlanner || k.Name != "Katrin Berg" {
+		t.Errorf("after an invitation with another role, she is %+v: %v", k, err)
+	}
+	changed, former, err := one.Assign(t.Context(), admin, access.Key{Email: katrin, Name: "Katrin Roth", Role: access.RoleViewer})
 	must(t, err)
 	who, err := one.Sessions.Find(token)
 	if must(t, err); changed.ID != id || former != access.RolePlanner || who.Has(access.WeddingsWrite) || who.Actor() != "person:Katrin Roth/"+id+" <"+katrin+">" {

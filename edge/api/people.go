@@ -24,6 +24,8 @@ type Invitee struct {
 	Role  string            `json:"role" enum:"admin,planner,viewer"`
 	Owner map[string]string `json:"owner,omitempty" minProperties:"1" doc:"Restricts the person to one owner's data, as for an API key. The caller's variables are added."`
 	Quiet bool              `json:"quiet,omitempty" doc:"Sends no invitation, for example because your product signs the person in with links."`
+
+	ChangeRole bool `json:"changeRole,omitempty" doc:"Allows changing the role of a person who is already invited."`
 }
 
 // InvitedPerson is a person who has just been stored.
@@ -44,7 +46,7 @@ func (a *API) routePeople(r router) {
 	const within = "The person must not have more access than the calling key."
 	handle(r, "list-people", "GET /api/people", a.listPeople, needs(access.PeopleWrite), "List the people who can sign in")
 	handle(r, "invite-person", "POST /api/people", a.invitePerson, needs(access.PeopleWrite), "Invite a person, or change her name or role",
-		details("If the owner already has a person with the address, that person is changed and keeps her id. "+within))
+		details("If the owner already has a person with the address, that person is changed and keeps her id. Another role is a conflict, unless changeRole is set. "+within))
 	handle(r, "remove-person", "DELETE /api/people/{id}", a.removePerson, needs(access.PeopleWrite),
 		"Remove a person, and end her sessions on all nodes", details("Her address is also removed from her owner's plannerEmail and replyTo. "+within))
 	handle(r, "create-sign-in-link", "POST /api/people/{id}/sign-in-link", a.createSignInLink, needs(access.PeopleWrite),
@@ -59,8 +61,15 @@ func (a *API) listPeople(ctx context.Context, in *pageInput) (*body[page[access.
 
 func (a *API) invitePerson(ctx context.Context, in *body[Invitee]) (_ *body[InvitedPerson], err error) {
 	by, out, former := callerOf(ctx), InvitedPerson{}, ""
+	store := a.cfg.People.Invite
+	if in.Body.ChangeRole {
+		store = a.cfg.People.Assign
+	}
 	if err = a.checkAgencyOf(by, in.Body.Owner); err == nil {
-		out.Key, former, err = a.cfg.People.Invite(ctx, by.Caller, access.Key{Email: in.Body.Email, Name: in.Body.Name, Role: in.Body.Role, Owner: in.Body.Owner})
+		out.Key, former, err = store(ctx, by.Caller, access.Key{Email: in.Body.Email, Name: in.Body.Name, Role: in.Body.Role, Owner: in.Body.Owner})
+	}
+	if other, ok := errors.AsType[*access.RoleError](err); ok {
+		err = problem.New(problem.Conflict, "%v; to change the role, use the list on the People page, changeRole or --change-role", other)
 	}
 	if err = noGuest(err); err == nil && former == access.RoleAdmin && out.Role != former {
 		err = a.disconnectDemoted(ctx, out.ID)

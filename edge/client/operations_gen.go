@@ -1488,6 +1488,9 @@ type InvitedPerson struct {
 
 // Invitee defines model for Invitee.
 type Invitee struct {
+	// ChangeRole Allows changing the role of a person who is already invited.
+	ChangeRole bool `json:"changeRole,omitzero"`
+
 	// Email The address that gets the person's sign-in codes.
 	Email string `json:"email"`
 

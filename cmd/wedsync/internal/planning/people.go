@@ -94,10 +94,13 @@ type peopleInviteCmd struct {
 	Agency string            `xor:"owner" help:"Restrict the person to this agency." placeholder:"ID"`
 	Owner  map[string]string `xor:"owner" help:"Restrict the person to the data of another owner." placeholder:"NAME=VALUE"`
 	Quiet  bool              `help:"Send no invitation."`
+
+	ChangeRole bool `help:"Change the role of a person who is already invited."`
 }
 
 func (peopleInviteCmd) Help() string {
-	return `If the agency or the installation has a person with the address already, that person is changed.
+	return `If the agency or the installation has a person with the address already, that person is changed. Another role
+requires --change-role.
 
 Example:
 
@@ -105,7 +108,7 @@ Example:
 }
 
 func (c peopleInviteCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	invitee := api.Invitee{Email: c.Email, Name: c.Name, Role: c.Role, Owner: c.Owner, Quiet: c.Quiet}
+	invitee := api.Invitee{Email: c.Email, Name: c.Name, Role: c.Role, Owner: c.Owner, Quiet: c.Quiet, ChangeRole: c.ChangeRole}
 	if c.Agency != "" {
 		invitee.Owner = event.AgencyOwner(c.Agency)
 	}

@@ -26,6 +26,7 @@ func (h *Handler) routePeople(s *site.Router) {
 	}})
 	s.Act(site.PeoplePath+"/invite", func(v *site.Visit) (_ templ.Component, err error) {
 		in := api.Invitee{Email: v.PostFormValue("email"), Name: v.PostFormValue("name"), Role: v.PostFormValue("role"), Quiet: v.PostForm.Has("quiet")}
+		in.ChangeRole = v.PostForm.Has("changeRole")
 		if in.Owner, err = site.ReadOwner(v.PostFormValue("owner")); err != nil {
 			return nil, err
 		}
