@@ -96,6 +96,20 @@ func (s *scene) lastCode() url.Values {
 	return url.Values{"code": {regexp.MustCompile(`Code: (\d{6})`).FindStringSubmatch(string(all[len(all)-1].Body))[1]}}
 }
 
+func TestVerifyingInOtherCapitalsKeepsTheAddress(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	flora, link := s.visitor(t, "flora", viaPlanner), s.page("flora")
+	flora.post(link, flora.get(link).press(t, "confirm", "")).shows(t, "you have confirmed")
+	form := url.Values{"account": {"planner"}, "address": {"Flora@Example.com"}, "type": {"timeline.updated"}}
+	flora.post("/portal/notify", form).shows(t, "Enter the code")
+	flora.post("/portal/notify/confirm", s.lastCode()).shows(t, "Confirmed.")
+	if methods := s.row("flora").Methods; len(methods) != 1 || methods[0].Contact != "flora@example.com" {
+		t.Errorf("her addresses are %+v", methods)
+	}
+	flora.get(link).shows(t, "Change your answer")
+}
+
 func TestVerifyingAgainClearsTheMark(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)

@@ -157,7 +157,9 @@ func (tx *transaction) claim(c Claim) (in event.Integration, err error) {
 			continue
 		}
 		if old.ID == c.Integration || c.Integration == "" && address.Same(stored, to) {
-			if in = old; stored == c.Address { // an admin may have entered several addresses
+			in = old
+			respelled := address.Same(stored, to) && tx.registry.Check(old, nil) == nil // links and confirmations belong to the stored spelling
+			if respelled || stored == c.Address {                                       // an admin may have entered several addresses
 				to, invalid = stored, nil
 			}
 		}
