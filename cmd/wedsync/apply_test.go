@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // applyManifest has two integrations and two mappings, with strings that YAML could mistake for other types.
@@ -168,6 +170,43 @@ func TestApplyDeletesWithPruneOnly(t *testing.T) {
 	var mappings []event.Mapping
 	if d.read(&mappings, "mappings"); len(mappings) != 0 {
 		t.Errorf("left are %+v", mappings)
+	}
+}
+
+func TestPruneKeepsWhatItDoesNotManage(t *testing.T) {
+	t.Parallel()
+	d := newBench(t, func(c *node.Config) { c.Portal.Accounts = []string{"post"} })
+	const account = "  - {id: %s, vendor: email, everybody: true, settings: {host: smtp.example.com, from: a@example.com, to: a@example.com}}\n"
+	const user = "  - {id: %s, vendor: email, account: %s, owner: {supplierId: 42}, settings: {to: rosa@example.com}}\n"
+	before := "integrations:\n"
+	for _, id := range []string{"post", "shared", "obsolete"} {
+		before += fmt.Sprintf(account, id)
+	}
+	d.do("apply", "-y", "-f", d.manifest(before+fmt.Sprintf(user, "user", "shared")+fmt.Sprintf(user, "former", "obsolete")))
+	d.do("apply", "-y", "-f", d.manifest("mappings: [{id: old, pattern: 'a:1', targets: [{integration: former}]}]"))
+	post := func(path, body string) string {
+		var made struct{ ID string }
+		if err := nodeproc.NewClient(d.node.URL(), d.node.APIKey().Reveal()).Call(t.Context(), http.MethodPost, path, json.RawMessage(body), &made); err != nil {
+			t.Fatal(err)
+		}
+		return made.ID
+	}
+	hers := post("/api/integrations", `{"vendor":"studiocloud","owner":{"supplierId":"42"},"settings":{"url":"https://crm.example.com/hers"}}`)
+	post("/api/mappings", `{"pattern":"supplier:dashboard:42","targets":[{"integration":"`+hers+`"}]}`)
+
+	file := d.manifest("integrations:\n" + fmt.Sprintf(user, "user", "shared"))
+	var deleted []string
+	for name, step := range d.plan(file, "--prune") {
+		if step.Action == actionDelete {
+			deleted = append(deleted, name)
+		}
+	}
+	slices.Sort(deleted)
+	if want := []string{"integration former", "integration obsolete", "mapping old"}; !slices.Equal(deleted, want) {
+		t.Errorf("the plan deletes %q, want %q", deleted, want)
+	}
+	if out := d.do("apply", "-y", "--prune", "-f", file); !strings.Contains(out, "the settings name it") || len(d.node.Registry.Integrations()) != 4 {
+		t.Errorf("%d integrations are left after\n%s", len(d.node.Registry.Integrations()), out)
 	}
 }
 

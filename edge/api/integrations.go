@@ -44,6 +44,8 @@ type integration struct {
 	OldSecrets    []string          `json:"oldSecrets,omitempty" doc:"The names of rotated secrets whose previous value is still valid. Omitted from lists and ignored in requests."`
 	OldSecretsEnd time.Time         `json:"oldSecretsEnd,omitzero" doc:"When the previous values expire. Omitted if they stay valid until retired. Ignored in requests."`
 
+	InSettings bool `json:"inSettings,omitempty" doc:"True if the settings of the installation or an agency name the integration in accounts. Ignored in requests."`
+
 	ownerName string // from the owner's contact; may be empty
 }
 
@@ -54,6 +56,7 @@ func (a *API) view(e *registry.Entry) integration {
 		V: in.V, ID: in.ID, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
 		Channel: in.Channel, Limits: in.Limits, Unencrypted: in.Unencrypted, Disabled: in.Disabled, Paused: in.Paused, Revision: e.Revision,
 		Problems: problems, Warnings: warnings, Contact: a.cfg.Contacts.OfIntegration(&in), ownerName: a.cfg.Contacts.NameOf(in.Owner),
+		InSettings: a.inSettings(&in),
 	}
 }
 

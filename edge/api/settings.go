@@ -13,6 +13,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -101,6 +102,16 @@ func (a *API) SettingsOf(agency string) (s registry.Settings) {
 
 // Settings is SettingsOf for the installation.
 func (a *API) Settings() registry.Settings { return a.SettingsOf("") }
+
+// inSettings reports whether the settings of the installation or an agency name an integration as an account.
+func (a *API) inSettings(in *event.Integration) bool {
+	if in.Account != "" || adapter.ReachOf(in.Category).Setting != "to" || a.registry == nil {
+		return false
+	}
+	return slices.ContainsFunc(append(a.registry.Agencies(), ""), func(agency string) bool {
+		return slices.Contains(a.SettingsOf(agency).Accounts, in.ID)
+	})
+}
 
 func (l Local) settings() registry.Settings { return l.api.SettingsOf(l.who.Agency()) }
 

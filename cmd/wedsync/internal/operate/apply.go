@@ -16,7 +16,7 @@ type ApplyCmd struct {
 	File   []string `short:"f" required:"" sep:"none" help:"Manifest to apply; repeatable. - reads standard input." placeholder:"FILE"`
 	Yes    bool     `short:"y" help:"Skip the confirmation prompt."`
 	DryRun bool     `help:"Show the plan without applying it."`
-	Prune  bool     `help:"Delete integrations, mappings and event types that are in none of the files."`
+	Prune  bool     `help:"Delete integrations, mappings and event types that are in none of the files, except those with a generated ID and accounts in use."`
 }
 
 // Help returns the details that --help prints.
@@ -44,8 +44,9 @@ It can also define custom event types, with a JSON schema that their payloads mu
         schema: {type: object, required: [amount], properties: {amount: {type: number}}}
 
 The command shows a plan and asks the node to validate it. If the plan is valid and you confirm it, the
-command applies it. Resources that are not in the file stay unchanged unless you pass --prune. Those that
-belong to contacts always stay unchanged. "wedsync export" writes a file in this format.`
+command applies it. Resources that are not in the file stay unchanged unless you pass --prune. Even then,
+accounts in use stay, and so does whatever has a generated ID, such as a system that a supplier has connected.
+What belongs to a contact never changes. "wedsync export" writes a file in this format.`
 }
 
 // Run runs the command.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"iter"
 	"maps"
 	"net/http"
 	"regexp"
@@ -51,8 +50,8 @@ type applyStep struct {
 
 func (a *applyStep) idle() bool { return a.Action == actionUnchanged && len(a.Secrets) == 0 }
 
-// steps compares the manifest with the node's resources. Resources that are not in the manifest are deleted if
-// prune is true, and ignored otherwise.
+// steps compares the manifest with the node's resources. Resources that are not in the manifest are ignored,
+// unless prune is true.
 func (s *manifest) steps(have nodeResources, prune bool) (plan []applyStep, err error) {
 	add := func(a applyStep, exists bool, contact string, was, wanted any) {
 		switch a.Action = actionCreate; {
@@ -83,18 +82,7 @@ func (s *manifest) steps(have nodeResources, prune bool) (plan []applyStep, err 
 	if err != nil || !prune {
 		return plan, err
 	}
-	remove := func(kind string, stored iter.Seq[string]) {
-		for _, id := range slices.Sorted(stored) {
-			if _, listed := s.places[kind+" "+id]; !listed {
-				plan = append(plan, applyStep{Kind: kind, ID: id, Action: actionDelete})
-			}
-		}
-	}
-	have = have.withoutContacts()
-	remove(kindEventType, maps.Keys(have.eventTypes))
-	remove(kindMapping, maps.Keys(have.mappings)) // first, so that no mapping points to a deleted integration
-	remove(kindIntegration, maps.Keys(have.integrations))
-	return plan, nil
+	return append(plan, s.pruneSteps(have)...), nil
 }
 
 // plainIntegration clears the fields that a node fills in. It keeps the Paused field only if pause is true.

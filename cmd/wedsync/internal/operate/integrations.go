@@ -38,6 +38,8 @@ type listedIntegration struct {
 	Revision uint64      `json:"revision,omitempty"`
 	Problems []api.Field `json:"problems,omitempty"`
 	Warnings []api.Field `json:"warnings,omitempty"`
+
+	InSettings bool `json:"inSettings,omitempty"` // the settings name it as an account
 }
 
 // state summarizes whether the integration can send.

@@ -56,7 +56,7 @@ func mappingNames(ctx context.Context, node *cli.Client) func(id string) string 
 	})
 	return func(id string) string {
 		untitled := id == "" || stored()[id].Title == ""
-		if untitled || stored()[id].Name == "" && !strings.HasPrefix(id, "map_") {
+		if untitled || stored()[id].Name == "" && !strings.HasPrefix(id, generatedMappingPrefix) {
 			return id
 		}
 		return id + " (" + stored()[id].Title + ")"
