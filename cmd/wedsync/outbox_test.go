@@ -297,7 +297,7 @@ func TestSupabaseGuideConfiguresANode(t *testing.T) {
 	cfg.WS, cfg.WS.JWKS, cfg.WS.TokenKeys = c.WS, "", []event.Secret{event.SecretOf(secret)}
 	n := startNode(t, cfg)
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"iss": c.WS.Issuer, "aud": "authenticated", "sub": "u1",
+		"iss": c.WS.Issuer, "aud": "authenticated", "sub": "u1", "iat": n.Now().Unix(),
 		"app_metadata": map[string]any{"weddings": []string{"c1"}, "channels": []string{"supplier:dashboard:42"}},
 	}).SignedString([]byte(secret))
 	if err != nil {

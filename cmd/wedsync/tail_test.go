@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
@@ -26,7 +27,7 @@ func TestTailNoFollow(t *testing.T) {
 	if err != nil || !strings.HasSuffix(string(key), "\n") {
 		t.Fatalf("the key file ends without a newline: %v", err)
 	}
-	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "reader", "channels": []string{"**"}}).SignedString(key)
+	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "reader", "iat": time.Now().Unix(), "channels": []string{"**"}}).SignedString(key)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -117,7 +117,8 @@ ws:
   # identity provider (https, or http on loopback). These keys are accepted in addition to tokenKeys.
   publicKeys: []
   jwks: ""
-  # Required iss and aud claims. Empty: any value. The tokens that "wedsync tail" creates have neither claim.
+  # Required iss and aud claims. Empty: any value, which jwks does not allow. The tokens that "wedsync tail" creates
+  # have neither claim.
   issuer: ""
   audience: ""
   # Another claim that lists channels, for tokens from an identity provider, such as app_metadata.channels.
@@ -125,8 +126,8 @@ ws:
   # Channels that are filled from a token's claims, such as "couple:updates:{app_metadata.weddings}". The client may
   # subscribe to one channel for each value of the claim.
   channelTemplates: []
-  # Lifetime of a token that has no exp claim, counted from its iat claim. 0s: unlimited.
-  maxTokenAge: 0s
+  # Lifetime of a token that has no exp claim, counted from its iat claim.
+  maxTokenAge: 24h
   # URL at which your application handles client RPCs, such as http://127.0.0.1:3000/rpc. Empty: RPCs are
   # disabled.
   rpc: ""

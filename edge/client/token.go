@@ -23,8 +23,8 @@ type Claims struct {
 	Info     any           `json:"info,omitempty"`     // shown to other clients along with User; at most 1 KiB of JSON
 	Channel  string        `json:"channel,omitempty"`  // if set, the token is a subscription token for this channel or pattern
 
-	// WeddingViewer decides how much the client sees on wedsync:wedding:{id}. By default it sees only the facts. It has
-	// no effect in a subscription token.
+	// WeddingViewer decides how much the client sees on wedsync:wedding:{id}. Without it, wildcards grant no wedding.
+	// With an owner, they grant only that owner's channels. It has no effect in a subscription token.
 	WeddingViewer *WeddingViewer `json:"weddingViewer,omitempty"`
 }
 

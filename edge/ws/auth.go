@@ -29,6 +29,9 @@ const maxInfoBytes = 1 << 10
 // maxPatterns limits the patterns in one claim, because each subscription may be checked against all of them.
 const maxPatterns = 1000
 
+// maxSeconds limits a token's dates. As seconds it is in the year 5138, and as milliseconds in 1973.
+const maxSeconds = 1e11
+
 // The algorithms that tokens may be signed with (RFC 7518 section 3.1).
 const (
 	algHS256 = "HS256"
@@ -204,18 +207,21 @@ func (a *authority) read(ctx context.Context, token string, into jwt.Claims, reg
 	return bound.Error(err) // the parser quotes claims before it verifies the signature
 }
 
-// checkIssued rejects a token that has no exp claim and is older than Config.MaxTokenAge, or that was issued before its
-// user's tokens were revoked. It reports the token as expired, because the user may reconnect with a new one.
+// checkIssued rejects a token that would never expire. It also rejects one that is older than Config.MaxTokenAge and has no
+// exp claim, or that was issued before its user's tokens were revoked. It reports those as expired, because the user may
+// reconnect with a new one.
 func (a *authority) checkIssued(c jwt.RegisteredClaims) error {
 	issued := cmp.Or(c.IssuedAt, &jwt.NumericDate{}).Time
-	ages := a.cfg.MaxTokenAge > 0 && c.ExpiresAt == nil
+	expires := a.expiry(c)
 	revoked := a.cfg.Revocations != nil && a.cfg.Revocations.Revoked(c.Subject, issued)
 	switch {
-	case ages && c.IssuedAt == nil:
-		return errors.New("the token has neither an exp nor an iat claim, and this node accepts only tokens that expire")
+	case c.ExpiresAt == nil && c.IssuedAt == nil:
+		return errors.New("the token has neither an exp nor an iat claim; add exp, in seconds since the Unix epoch")
+	case expires.Unix() >= maxSeconds, issued.Unix() >= maxSeconds:
+		return errors.New("the token's exp or iat claim is thousands of years away; use seconds since the Unix epoch, not milliseconds")
 	case revoked && c.IssuedAt == nil:
 		return errors.New("the user's tokens were revoked, and this token has no iat claim to show that it is newer")
-	case revoked, ages && !a.cfg.Now().Before(a.expiry(c)):
+	case revoked, c.ExpiresAt == nil && !a.cfg.Now().Before(expires):
 		return errTokenExpired
 	}
 	return nil
@@ -262,8 +268,12 @@ func (a *authority) identityFrom(c claims) (*identity, error) {
 		}
 	}
 	for name, s := range c.Subs {
-		if _, err := event.ParsePattern(name); err != nil {
+		p, err := event.ParsePattern(name)
+		if err != nil {
 			return nil, fmt.Errorf("the subs claim: %w", err)
+		}
+		if !c.Viewer.permits(p, p) {
+			return nil, fmt.Errorf("the subs claim cannot have %s: %s", name, c.Viewer.remedy())
 		}
 		if err := checkInfo(s.Info); err != nil {
 			return nil, err
@@ -289,7 +299,7 @@ func (a *authority) expiry(c jwt.RegisteredClaims) time.Time {
 	switch {
 	case c.ExpiresAt != nil:
 		return c.ExpiresAt.Time
-	case a.cfg.MaxTokenAge > 0 && c.IssuedAt != nil:
+	case c.IssuedAt != nil:
 		return c.IssuedAt.Add(a.cfg.MaxTokenAge)
 	}
 	return time.Time{}

@@ -85,8 +85,8 @@ func viewerPath(channelsClaim string) string {
 	return channelsClaim[:strings.LastIndexAny(channelsClaim, "./:")+1] + "weddingViewer"
 }
 
-// viewerAt returns the viewer at a path, or nil if there is none. An invalid one is an error, because a client without
-// a viewer sees the facts of every wedding that its channels cover.
+// viewerAt returns the viewer at a path, or nil if there is none. An invalid one is an error, because no owner bounds
+// the channels of a client without a viewer.
 func viewerAt(claims any, path string) (*viewer, error) {
 	value := claimValue(claims, path)
 	if value == nil {

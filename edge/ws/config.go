@@ -153,8 +153,7 @@ type Config struct {
 	// clients immediately.
 	DrainTime time.Duration
 
-	// MaxTokenAge is the lifetime of a token without an exp claim, counted from its iat. The default, 0, is
-	// unlimited.
+	// MaxTokenAge is the lifetime of a token without an exp claim, counted from its iat; default 24 h.
 	MaxTokenAge time.Duration
 
 	MaxConnections int // default 20,000; further connections get status 503
@@ -196,6 +195,7 @@ func (c Config) WithDefaults() Config {
 	c.ExpiryGrace = cmp.Or(c.ExpiryGrace, 25*time.Second)
 	c.CheckInterval = cmp.Or(c.CheckInterval, 2*time.Second)
 	c.CloseTimeout = cmp.Or(c.CloseTimeout, time.Second)
+	c.MaxTokenAge = cmp.Or(c.MaxTokenAge, 24*time.Hour)
 	c.MaxConnections = cmp.Or(c.MaxConnections, 20_000)
 	c.MaxSubscriptions = cmp.Or(c.MaxSubscriptions, 256)
 	c.MaxMessageBytes = cmp.Or(c.MaxMessageBytes, 512<<10)

@@ -25,8 +25,8 @@ func TestConnect(t *testing.T) {
 	if !res.Expires || res.Ttl < 3500 || res.Ttl > 3600 {
 		t.Errorf("expires %v, ttl %d; the token is good for an hour", res.Expires, res.Ttl)
 	}
-	if res := dialRaw(t, n.addr).connect(all(t)); res.Expires {
-		t.Error("a token without exp must not expire")
+	if res := dialRaw(t, n.addr).connect(all(t)); !res.Expires || res.Ttl <= 23*3600 || res.Ttl > 24*3600 {
+		t.Error("a token without exp must last a day")
 	}
 	if got := metric(t, n, "wedsync_ws_connections"); got != 2 {
 		t.Errorf("wedsync_ws_connections is %v, want 2", got)
@@ -46,6 +46,9 @@ func TestInvalidTokens(t *testing.T) {
 		"nonsense":         "not.a.token",
 		"another key":      sign(t, claims, strings.Repeat("z", 32)),
 		"alg none":         none,
+		"no date":          sign(t, jwt.MapClaims{"sub": "u", "iat": nil}, key),
+		"exp in ms":        sign(t, jwt.MapClaims{"sub": "u", "exp": time.Now().UnixMilli()}, key),
+		"iat in ms":        sign(t, jwt.MapClaims{"sub": "u", "iat": time.Now().UnixMilli()}, key),
 		"no sub":           sign(t, jwt.MapClaims{"channels": []string{"**"}}, key),
 		"long sub":         sign(t, jwt.MapClaims{"sub": strings.Repeat("u", 129)}, key),
 		"not yet":          sign(t, jwt.MapClaims{"sub": "u", "nbf": time.Now().Add(time.Hour).Unix()}, key),

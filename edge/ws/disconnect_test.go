@@ -90,6 +90,6 @@ func TestMaxTokenAge(t *testing.T) {
 		}
 	}
 	c := dialRaw(t, n.addr)
-	c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, sign(t, jwt.MapClaims{"sub": "u"}, key)))
+	c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, sign(t, jwt.MapClaims{"sub": "u", "iat": nil}, key)))
 	c.wantClose(ws.CloseInvalidToken)
 }

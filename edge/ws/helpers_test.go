@@ -3,6 +3,7 @@ package ws_test
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net"
 	"net/http"
 	"sync"
@@ -177,7 +178,7 @@ func (n *node) publish(channel, payload string) uint64 {
 	return a.Seq
 }
 
-// grant creates a token. A lifetime of 0 means that it does not expire.
+// grant creates a token. A lifetime of 0 means that it has no exp claim.
 func grant(tb testing.TB, user string, lifetime time.Duration, channels, publish []string) string {
 	tb.Helper()
 	c := jwt.MapClaims{"sub": user, "channels": channels, "publish": publish, "info": map[string]string{"name": user}}
@@ -187,9 +188,19 @@ func grant(tb testing.TB, user string, lifetime time.Duration, channels, publish
 	return sign(tb, c, key)
 }
 
+// dated returns the claims with an iat claim, unless they have a date.
+func dated(c jwt.MapClaims) jwt.MapClaims {
+	if c["exp"] != nil {
+		return c
+	}
+	all := jwt.MapClaims{"iat": time.Now().Unix()}
+	maps.Copy(all, c)
+	return all
+}
+
 func sign(tb testing.TB, c jwt.MapClaims, key string) string {
 	tb.Helper()
-	t, err := jwt.NewWithClaims(jwt.SigningMethodHS256, c).SignedString([]byte(key))
+	t, err := jwt.NewWithClaims(jwt.SigningMethodHS256, dated(c)).SignedString([]byte(key))
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -200,6 +211,6 @@ func sign(tb testing.TB, c jwt.MapClaims, key string) string {
 func all(tb testing.TB) string {
 	tb.Helper()
 	return sign(tb, jwt.MapClaims{
-		"sub": "couple-7", "channels": []string{"**"}, "publish": []string{"**"}, "presence": []string{"**"},
+		"sub": "couple-7", "channels": []string{"**", weddingChannel}, "publish": []string{"**"}, "presence": []string{"**"},
 	}, key)
 }

@@ -19,7 +19,7 @@ func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*pr
 		return nil, replyError(ErrUnknownChannel, err.Error())
 	}
 	kind, id := c.server.hub.stateOf(req.Channel)
-	switch refused := c.checkReadable(pattern, req.Channel); {
+	switch refused := c.checkReadable(pattern); {
 	case refused != nil:
 		return nil, refused
 	case !pattern.IsChannel():

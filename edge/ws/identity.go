@@ -35,7 +35,7 @@ func (id *identity) mayRun(kind string) bool {
 }
 
 // maySubscribe reports whether the token covers p, which is a channel or a pattern.
-func (id *identity) maySubscribe(p event.Pattern) bool { return id.all || within(p, id.subscribe) }
+func (id *identity) maySubscribe(p event.Pattern) bool { return id.grants(id.subscribe, p) }
 
 // names reports whether the token's subs claim has the channel or pattern.
 func (id *identity) names(name string) bool {
@@ -53,18 +53,24 @@ func (id *identity) granted(name string) bool {
 }
 
 // mayWatch reports whether the token allows reading the channel's presence.
-func (id *identity) mayWatch(channel event.Pattern) bool {
-	return id.all || within(channel, id.presence)
-}
+func (id *identity) mayWatch(channel event.Pattern) bool { return id.grants(id.presence, channel) }
 
-// mayPublish reports whether the token allows publishing on the channel.
-func (id *identity) mayPublish(channel string) bool {
-	return id.all || slices.ContainsFunc(id.publish, func(allowed event.Pattern) bool {
-		_, ok := allowed.Match(channel)
-		return ok
+// grants reports whether a claim gives access to p, which is a channel or a pattern.
+func (id *identity) grants(claim []event.Pattern, p event.Pattern) bool {
+	return id.all || slices.ContainsFunc(claim, func(claimed event.Pattern) bool {
+		return covers(claimed, p) && id.viewer.permits(claimed, p)
 	})
 }
 
-func within(p event.Pattern, allowed []event.Pattern) bool {
-	return slices.ContainsFunc(allowed, func(a event.Pattern) bool { return a.Covers(p) && !event.Hides(a.String(), p.String()) })
+// denial says why the claim with the given name does not grant p.
+func (id *identity) denial(name string, claim []event.Pattern, p event.Pattern) string {
+	reason := "the token's " + name + " claim does not cover " + p.String()
+	if slices.ContainsFunc(claim, func(claimed event.Pattern) bool { return covers(claimed, p) }) {
+		return reason + ": " + id.viewer.remedy()
+	}
+	return reason
+}
+
+func covers(claimed, p event.Pattern) bool {
+	return claimed.Covers(p) && !event.Hides(claimed.String(), p.String())
 }

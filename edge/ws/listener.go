@@ -130,11 +130,12 @@ func (s *Server) onlyVisits(asked map[string]*protocol.SubscribeRequest) bool {
 // listenerSubs checks the subscriptions that a receive-only client requests, and applies its Last-Event-ID to them.
 func (s *Server) listenerSubs(r *http.Request, who *identity, asked map[string]*protocol.SubscribeRequest) (map[string]*protocol.SubscribeRequest, *problem.Problem) {
 	for name := range asked {
-		if _, err := event.ParsePattern(name); err != nil {
+		pattern, err := event.ParsePattern(name)
+		if err != nil {
 			return nil, problem.New(problem.ChannelInvalid, "%s", err.Error())
 		}
 		if !who.granted(name) {
-			return nil, problem.New(problem.ChannelNotGranted, "the token's channels claim does not cover %s", name)
+			return nil, problem.New(problem.ChannelNotGranted, "%s", who.denial("channels", who.subscribe, pattern))
 		}
 	}
 	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(who.subs)), maps.Keys(asked)) {

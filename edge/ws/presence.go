@@ -91,7 +91,7 @@ func (c *client) watchable(name string) *protocol.Error {
 	case kind != nil, c.server.hub.isList(name):
 		return replyError(ErrNotAvailable, "a live channel has no presence; request the presence of the couple's channel")
 	case !c.identity.mayWatch(p):
-		return replyError(ErrPermissionDenied, "the token's presence claim does not cover "+name)
+		return replyError(ErrPermissionDenied, c.identity.denial("presence", c.identity.presence, p))
 	}
 	return nil
 }

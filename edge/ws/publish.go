@@ -37,8 +37,9 @@ func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*pr
 	if err := event.CheckChannel(req.Channel); err != nil {
 		return nil, replyError(ErrUnknownChannel, err.Error())
 	}
-	if !c.identity.mayPublish(req.Channel) {
-		return nil, replyError(ErrPermissionDenied, "the token's publish claim does not cover "+req.Channel)
+	channel, _ := event.ParsePattern(req.Channel) // every channel is a pattern
+	if who := c.identity; !who.grants(who.publish, channel) {
+		return nil, replyError(ErrPermissionDenied, who.denial("publish", who.publish, channel))
 	}
 	if req.Type != 0 || req.Key != "" || req.Removed {
 		return nil, replyError(ErrNotAvailable, "map publications are not supported")

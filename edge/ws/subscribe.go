@@ -29,7 +29,7 @@ func (c *client) subscribe(ctx context.Context, id uint32, req *protocol.Subscri
 	if err != nil {
 		return replyError(ErrUnknownChannel, err.Error())
 	}
-	refused := c.checkReadable(pattern, req.Channel)
+	refused := c.checkReadable(pattern)
 	s := &subscription{client: c, name: strings.Clone(req.Channel), info: c.info}
 	if req.Token != "" && !c.identity.all { // insecure mode ignores tokens
 		refused = c.lease(ctx, s, req.Token)
@@ -151,10 +151,10 @@ func (c *client) subscriptions() []*subscription {
 	return slices.Collect(maps.Values(c.subs))
 }
 
-// checkReadable returns an error unless the client's token covers p, which is the parsed name.
-func (c *client) checkReadable(p event.Pattern, name string) *protocol.Error {
-	if !c.identity.maySubscribe(p) {
-		return replyError(ErrPermissionDenied, "the token's channels claim does not cover "+name)
+// checkReadable returns an error unless the client's token covers p.
+func (c *client) checkReadable(p event.Pattern) *protocol.Error {
+	if who := c.identity; !who.maySubscribe(p) {
+		return replyError(ErrPermissionDenied, who.denial("channels", who.subscribe, p))
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func publicPEM(key crypto.PublicKey) string {
 
 // signWith signs a token with a private key. An empty kid is omitted.
 func signWith(method jwt.SigningMethod, key any, kid string, claims jwt.MapClaims) string {
-	token := jwt.NewWithClaims(method, claims)
+	token := jwt.NewWithClaims(method, dated(claims))
 	if kid != "" {
 		token.Header["kid"] = kid
 	}
@@ -273,8 +273,8 @@ func TestSubscriptionTokens(t *testing.T) {
 	if r := c.ok(sub(channel, subToken(t, "u", channel, time.Hour))).Subscribe; !r.Expires || r.Ttl < 3500 || r.Ttl > 3600 {
 		t.Errorf("subscribed %v; the token is good for an hour", r)
 	}
-	if r := c.ok(sub("supplier:*:*", subToken(t, "u", "supplier:*:*", 0))).Subscribe; r.Expires {
-		t.Errorf("subscribed %v; the token is good for ever", r)
+	if r := c.ok(sub("supplier:*:*", subToken(t, "u", "supplier:*:*", 0))).Subscribe; !r.Expires || r.Ttl <= 23*3600 {
+		t.Errorf("subscribed %v; the token is good for a day", r)
 	}
 	watcher := dialConnected(t, n, all(t))
 	present := watcher.ok(fmt.Sprintf(`"presence":{"channel":%q}`, channel)).Presence.Presence

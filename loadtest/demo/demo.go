@@ -17,7 +17,8 @@ import (
 // Node is the external interface of the node that the demo runs against.
 type Node struct {
 	*nodeproc.Client
-	// Token creates a WebSocket token that speaks for a couple, and lets the user subscribe to and publish on the given patterns.
+	// Token creates a WebSocket token that speaks for a couple, or for the planner if couple is empty. It lets the user subscribe to
+	// and publish on the given patterns.
 	Token func(user, couple string, subscribe, publish []string) (string, error)
 	// Record appends to the record log, which the API cannot do. If it is nil, Serve adds no history.
 	Record func(context.Context, []*event.Record) (left []*event.Record, err error)

@@ -61,7 +61,7 @@ type stage struct {
 func (s *stage) setUp() {
 	s.story.begin("Setting up the demo on %s", s.Node.URL)
 	s.connectVendors()
-	viewer := s.dial(must.Get(s.Node.Token("jonas", coupleID, []string{"**", event.PlannerChannel + "*"}, nil)))
+	viewer := s.dial(must.Get(s.Node.Token("jonas", "", []string{"**", event.PlannerChannel + "*"}, nil)))
 	for channel, saw := range map[string]func(event.Event){
 		dashboard: s.events.add, updates: s.events.add, milestone: s.events.add, herDashboard: s.events.add,
 		"integration:health:*": s.sawHealth, event.PlannerChannel + coupleID: s.notices.add,

@@ -45,6 +45,9 @@ func (t *turn) editorKey(owner object) string {
 	return decode[struct{ Key string }](t.call("POST /api/keys", key)).Key
 }
 
+// afterSeason is the expiry of tokens, in the year 2100.
+const afterSeason int64 = 4102444800
+
 // fromApp returns a sender that uses a WebSocket. Its token names the owner. If that is nil, it is a guest's, who may also read the
 // couple's channel.
 func (t *turn) fromApp(owner object, channel string) sender {
@@ -52,6 +55,7 @@ func (t *turn) fromApp(owner object, channel string) sender {
 	if owner != nil {
 		claims = jwt.MapClaims{"sub": fmt.Sprint(owner), "publish": []string{channel}, "weddingViewer": object{"owner": owner}}
 	}
+	claims["exp"] = afterSeason
 	token := must.Get(jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(tokenKey)))
 	return func(eventType string, payload object) response {
 		client := must.Get(wsclient.Dial(t.ctx, "ws"+strings.TrimPrefix(t.nextURL(), "http")+ws.Path, token))

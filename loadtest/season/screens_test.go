@@ -65,7 +65,7 @@ func (w *world) openScreens() {
 
 func (w *world) openScreen(viewer string, owner object) *screen {
 	s := &screen{viewer: viewer, key: adminKey, address: make(chan string)}
-	claims := jwt.MapClaims{"sub": viewer, "channels": []string{"wedsync:**"}, "weddingViewer": object{"planner": true}}
+	claims := jwt.MapClaims{"sub": viewer, "exp": afterSeason, "channels": []string{"wedsync:**"}, "weddingViewer": object{"planner": true}}
 	if owner != nil {
 		claims["weddingViewer"] = object{"owner": owner}
 		key := object{"name": viewer, "owner": owner, "scopes": []string{"weddings:read"}}

@@ -156,7 +156,7 @@ func (n *node) publish(from, to int) (last uint64) {
 
 func token(t *testing.T, user string, lifetime time.Duration, channels ...string) string {
 	t.Helper()
-	c := jwt.MapClaims{"sub": user, "channels": channels, "publish": channels}
+	c := jwt.MapClaims{"sub": user, "iat": time.Now().Unix(), "channels": channels, "publish": channels}
 	if lifetime != 0 {
 		c["exp"] = time.Now().Add(lifetime).Unix()
 	}

@@ -212,7 +212,7 @@ func TestAnAgencysTokenFollowsOnlyItsWeddings(t *testing.T) {
 	t.Parallel()
 	product, _, _ := openAgencies(t)
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"sub": "pia", "channels": []string{"wedsync:wedding:*", "wedsync:recipients:*"}, "weddingViewer": map[string]any{"owner": event.AgencyOwner("rose")},
+		"sub": "pia", "iat": product.Now().Unix(), "channels": []string{"wedsync:wedding:*", "wedsync:recipients:*"}, "weddingViewer": map[string]any{"owner": event.AgencyOwner("rose")},
 	}).SignedString([]byte(agencyKey))
 	product.must(err)
 	c, err := wsclient.Dial(t.Context(), "ws"+strings.TrimPrefix(product.URL(), "http")+ws.Path, token)

@@ -142,7 +142,7 @@ type WSConfig struct {
 	Audience         string         `koanf:"audience"`                                          // required aud claim; empty accepts any
 	ChannelsClaim    string         `koanf:"channelsClaim"`                                     // path of another claim that lists a token's channels
 	ChannelTemplates []string       `koanf:"channelTemplates"`                                  // channels that are filled from a token's claims
-	MaxTokenAge      time.Duration  `koanf:"maxTokenAge"`                                       // lifetime of tokens without exp, counted from iat; 0 is unlimited
+	MaxTokenAge      time.Duration  `koanf:"maxTokenAge" default:"24h"`                         // lifetime of tokens without exp, counted from iat
 	Insecure         bool           `koanf:"insecure"`                                          // clients need no token; for development
 	Visitors         []string       `koanf:"visitors"`                                          // channels and patterns for clients without a token
 	Origins          []string       `koanf:"origins"`                                           // allowed browser origins besides the node's own; "*" allows any

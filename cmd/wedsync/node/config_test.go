@@ -341,11 +341,15 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 			want: `FILE:1: ws.publicKeys: "x" ...`,
 		},
 		"fetched keys that anybody could give": {
-			file: "ws: { jwks: http://login.example.com/keys }\n",
+			file: "ws: { jwks: http://login.example.com/keys, issuer: a, audience: b }\n",
 			want: `FILE:1: ws.jwks: "http://login.example.com/keys" must be an https URL (or http on loopback), such as https://login.example.com/.well-known/jwks.json`,
 		},
+		"a provider's keys for any audience": {
+			file: "ws: { jwks: 'https://login.example.com/keys', issuer: a }\n",
+			want: `FILE:1: ws.jwks: "https://login.example.com/keys" requires ws.issuer and ws.audience...`,
+		},
 		"insecure, and keys": {
-			file: "ws: { insecure: true, jwks: 'https://login.example.com/keys' }\n",
+			file: "ws: { insecure: true, jwks: 'https://login.example.com/keys', issuer: a, audience: b }\n",
 			want: `FILE:1: ws.insecure: true cannot be combined with ws.publicKeys or ws.jwks; remove one of them`,
 		},
 		"no origin": {

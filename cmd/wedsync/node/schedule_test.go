@@ -141,7 +141,7 @@ func TestTheLiveChannelHasTheItems(t *testing.T) {
 	a.planDay()
 	const channel = "wedsync:wedding:w1"
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"sub": "kim", "channels": []string{channel}, "weddingViewer": map[string]any{"owner": wedding.Owner{"supplierId": "band"}},
+		"sub": "kim", "iat": a.Now().Unix(), "channels": []string{channel}, "weddingViewer": map[string]any{"owner": wedding.Owner{"supplierId": "band"}},
 	}).SignedString([]byte(agencyKey))
 	a.must(err)
 	c, err := wsclient.Dial(t.Context(), "ws"+strings.TrimPrefix(a.URL(), "http")+ws.Path, token)

@@ -37,7 +37,7 @@ func ownersClaim(name, id string) string {
 // emitWithClaims publishes over WebSocket, and returns any refusal. The claims are members of a JSON object.
 func (a agency) emitWithClaims(claims, channel, eventType, fields string) error {
 	a.t.Helper()
-	all := jwt.MapClaims{"sub": "kim", "publish": []string{channel}}
+	all := jwt.MapClaims{"sub": "kim", "iat": a.Now().Unix(), "publish": []string{channel}}
 	a.must(json.Unmarshal([]byte("{"+claims+"}"), &all))
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, all).SignedString([]byte(agencyKey))
 	a.must(err)

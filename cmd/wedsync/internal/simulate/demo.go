@@ -171,8 +171,10 @@ func DemoClient(n *node.Node) demo.Node {
 	return demo.Node{
 		Client: nodeproc.NewClient(n.URL(), cli.ReadKey(filepath.Join(n.Config().Data, node.APIKeyFile))),
 		Token: func(user, couple string, subscribe, publish []string) (string, error) {
-			claims := api.Claims{User: user, Channels: subscribe, Publish: publish}
-			claims.WeddingViewer = &api.WeddingViewer{Owner: map[string]string{"coupleId": couple}}
+			claims := api.Claims{User: user, Channels: subscribe, Publish: publish, WeddingViewer: &api.WeddingViewer{Planner: true}}
+			if couple != "" {
+				claims.WeddingViewer = &api.WeddingViewer{Owner: map[string]string{"coupleId": couple}}
+			}
 			return claims.Token(cli.ReadKey(filepath.Join(n.Config().Data, node.TokenKeyFile)))
 		},
 	}
