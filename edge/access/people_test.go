@@ -152,7 +152,7 @@ func TestOnlyACodeTiesASubjectToAnAddress(t *testing.T) {
 	_, err := one.CheckCode(t.Context(), access.Attempt{Email: katrin, Browser: "own"}, code)
 	must(t, err)
 	one.invite(t, admin, katrin, access.RolePlanner, map[string]string{"agencyId": "a"}) // keeps the subject
-	one.invite(t, admin, katrin, access.RoleViewer, map[string]string{"agencyId": "b"}) // needs a new code
+	one.invite(t, admin, katrin, access.RoleViewer, map[string]string{"agencyId": "b"})  // needs a new code
 	if own, other := identified(a.Subject), identified("https://id.test 8"); own != 1 || other != 0 {
 		t.Errorf("her subject has %d entrances, and another has %d", own, other)
 	}

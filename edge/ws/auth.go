@@ -29,8 +29,8 @@ const maxInfoBytes = 1 << 10
 // maxPatterns limits the patterns in one claim, because each subscription may be checked against all of them.
 const maxPatterns = 1000
 
-// maxSeconds limits a token's dates. As seconds it is in the year 5138, and as milliseconds in 1973.
-const maxSeconds = 1e11
+// inMilliseconds is the date from which a token has the wrong unit. As seconds it is after the year 9999, and as milliseconds in 2001.
+const inMilliseconds = 1e12
 
 // The algorithms that tokens may be signed with (RFC 7518 section 3.1).
 const (
@@ -217,7 +217,7 @@ func (a *authority) checkIssued(c jwt.RegisteredClaims) error {
 	switch {
 	case c.ExpiresAt == nil && c.IssuedAt == nil:
 		return errors.New("the token has neither an exp nor an iat claim; add exp, in seconds since the Unix epoch")
-	case expires.Unix() >= maxSeconds, issued.Unix() >= maxSeconds:
+	case expires.Unix() >= inMilliseconds, issued.Unix() >= inMilliseconds:
 		return errors.New("the token's exp or iat claim is thousands of years away; use seconds since the Unix epoch, not milliseconds")
 	case revoked && c.IssuedAt == nil:
 		return errors.New("the user's tokens were revoked, and this token has no iat claim to show that it is newer")

@@ -207,6 +207,9 @@ func sign(tb testing.TB, c jwt.MapClaims, key string) string {
 	return t
 }
 
+// farFuture is the expiry of tokens for a node whose clock is ahead.
+const farFuture int64 = 4102444800
+
 // all is a token that allows everything.
 func all(tb testing.TB) string {
 	tb.Helper()

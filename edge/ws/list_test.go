@@ -33,7 +33,7 @@ func ownerViewer(name, id string) any { return map[string]any{"owner": wedding.O
 
 func liveToken(tb testing.TB, viewer any) string {
 	tb.Helper()
-	return sign(tb, jwt.MapClaims{"sub": "u1", "channels": []string{"wedsync:**"}, "weddingViewer": viewer}, key)
+	return sign(tb, jwt.MapClaims{"sub": "u1", "exp": farFuture, "channels": []string{"wedsync:**"}, "weddingViewer": viewer}, key)
 }
 
 type listUpdate struct {

@@ -19,7 +19,7 @@ func TestRecipientsChannelIsOnlyForThePlanner(t *testing.T) {
 		t.Fatal(err)
 	}
 	listen := func(viewer any) *rawConn {
-		c := dialConnected(t, n.node, sign(t, jwt.MapClaims{"sub": "u1", "channels": []string{"wedsync:wedding:*", "wedsync:recipients:*"}, "weddingViewer": viewer}, key))
+		c := dialConnected(t, n.node, sign(t, jwt.MapClaims{"sub": "u1", "channels": []string{weddingChannel, "wedsync:recipients:*"}, "weddingViewer": viewer}, key))
 		c.subscribe(event.RecipientsChannel + "w7")
 		return c
 	}

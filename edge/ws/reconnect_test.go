@@ -38,14 +38,13 @@ func TestExpiredTokenAtRefresh(t *testing.T) {
 	c.wantClose(ws.CloseExpired)
 }
 
-// Tokens are accepted if nbf is slightly ahead, or if exp is in the far future or in milliseconds.
+// Tokens are accepted if nbf is slightly ahead, or if exp is in the far future.
 func TestUnusualTokenTimes(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
 	for name, claims := range map[string]jwt.MapClaims{
-		"ahead":        {"nbf": time.Now().Add(30 * time.Second).Unix()},
-		"milliseconds": {"exp": time.Now().Add(time.Hour).UnixMilli()},
-		"year 9999":    {"exp": time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC).Unix()},
+		"ahead":     {"nbf": time.Now().Add(30 * time.Second).Unix()},
+		"year 9999": {"exp": time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC).Unix()},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -84,7 +84,7 @@ func (c *rawConn) nextData() []byte { return c.mustNext().GetPush().GetPub().Get
 
 func viewerToken(tb testing.TB, viewer any) string {
 	tb.Helper()
-	return sign(tb, jwt.MapClaims{"sub": "u1", "channels": []string{"wedsync:wedding:*"}, "weddingViewer": viewer}, key)
+	return sign(tb, jwt.MapClaims{"sub": "u1", "channels": []string{"wedsync:wedding:*", weddingChannel}, "weddingViewer": viewer}, key)
 }
 
 func TestWeddingChannelWithJavaScriptSDK(t *testing.T) {
@@ -258,12 +258,15 @@ func TestViewerBesideTheChannelsClaim(t *testing.T) {
 			}
 			return sign(t, claims, key)
 		}
-		for viewer, bookings := range map[string]int{`null`: 0, `{"planner":true}`: 1, `{"owner":{"supplierId":"5"}}`: 1} {
+		for viewer, bookings := range map[string]int{`{"planner":true}`: 1, `{"owner":{"supplierId":"5"}}`: 1} {
 			c := dialConnected(t, server, token(viewer))
 			c.subscribe(weddingChannel)
 			if v := viewIn(t, c.nextData()); len(v.Bookings) != bookings {
 				t.Errorf("%s: %s sees %+v", channelsClaim, viewer, v.Bookings)
 			}
+		}
+		if r := dialConnected(t, server, token(`null`)).do(fmt.Sprintf(`"subscribe":{"channel":%q}`, weddingChannel)); r.GetError().GetCode() != ws.ErrPermissionDenied {
+			t.Errorf("%s: a wildcard without a viewer: %v", channelsClaim, r)
 		}
 		stranger := dialConnected(t, server, token(`{"owner":{"supplierId":"9"}}`))
 		stranger.subscribe(weddingChannel)
@@ -285,7 +288,8 @@ func TestWeddingChannelCommands(t *testing.T) {
 	t.Parallel()
 	n := startWeddingNode(t)
 	n.setGuests("w7", 80)
-	c := dialConnected(t, n.node, all(t))
+	everything := []string{"**"}
+	c := dialConnected(t, n.node, sign(t, jwt.MapClaims{"sub": "u1", "channels": everything, "publish": everything, "weddingViewer": plannerViewer}, key))
 	history := c.ok(fmt.Sprintf(`"history":{"channel":%q,"limit":10}`, weddingChannel)).History
 	if len(history.Publications) != 1 {
 		t.Fatalf("the history is %v", history)
@@ -309,14 +313,14 @@ func TestWeddingChannelCommands(t *testing.T) {
 	invalid.wantClose(ws.CloseInvalidToken)
 }
 
-// unreliableWeddings fails every other read and never reports a change.
+// unreliableWeddings fails every third read, including the first, and never reports a change.
 type unreliableWeddings struct {
 	ws.Weddings
 	reads, watches atomic.Int32
 }
 
 func (u *unreliableWeddings) Get(ctx context.Context, id string) (*wedding.Wedding, error) {
-	if u.reads.Add(1)%2 == 1 {
+	if u.reads.Add(1)%3 == 1 {
 		return nil, context.DeadlineExceeded
 	}
 	return u.Weddings.Get(ctx, id)

@@ -38,6 +38,7 @@ const (
 	meansFirst                  // the wedding that had the ID before its kind was known
 	meansCouple                 // the couple with the ID
 	meansWedding                // the wedding with the ID
+	meansOnly                   // the one wedding that the ID can mean, or none if there are two; no offset has it
 )
 
 func coupleName(id string) event.WeddingName { return event.WeddingName{Kind: event.CoupleID, ID: id} }
@@ -63,19 +64,28 @@ func meaningOf(w *wedding.Wedding, id string) meaning {
 	return meansAny
 }
 
-// meaningFor returns what an ID means to a viewer who has a state. A couple means their own wedding from the start.
+// meaningFor returns what an ID means to a viewer who has a state. A couple means their own wedding from the start. Without a
+// viewer, nothing says which of two weddings the token was meant for.
 func meaningFor(v *viewer, has stateOffset, id string) meaning {
 	if !isBare(id) {
 		return meansAny
 	}
-	if has.meaning() == meansAny && v != nil && v.Owner.Name() == coupleName(id) {
+	switch {
+	case has.meaning() != meansAny:
+		return has.meaning()
+	case v == nil:
+		return meansOnly
+	case v.Owner.Name() == coupleName(id):
 		return meansCouple
 	}
-	return has.meaning()
+	return meansAny
 }
 
 // choose returns the first of some weddings that has an ID in this meaning, or nil.
 func (m meaning) choose(found []*wedding.Wedding, id string) *wedding.Wedding {
+	if m == meansOnly && len(found) > 0 && found[0].ID == found[len(found)-1].ID {
+		return found[0]
+	}
 	for _, w := range found {
 		if m.fits(w, id) {
 			return w
@@ -86,6 +96,8 @@ func (m meaning) choose(found []*wedding.Wedding, id string) *wedding.Wedding {
 
 func (m meaning) fits(w *wedding.Wedding, id string) bool {
 	switch m {
+	case meansOnly: // one wedding cannot show that
+		return false
 	case meansFirst:
 		return slices.Contains(w.Keys(), id)
 	case meansCouple:

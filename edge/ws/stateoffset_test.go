@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/centrifugal/protocol"
+	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -21,7 +22,7 @@ func (n *weddingNode) enter(id, couple string) {
 // follow subscribes to a wedding. An offset makes that a reconnect.
 func (n *weddingNode) follow(id string, viewer any, offset uint64) *rawConn {
 	n.tb.Helper()
-	c := dialConnected(n.tb, n.node, liveToken(n.tb, viewer))
+	c := dialConnected(n.tb, n.node, sign(n.tb, jwt.MapClaims{"sub": "u1", "channels": []string{event.WeddingChannel + id}, "weddingViewer": viewer}, key))
 	c.recover(event.WeddingChannel+id, offset, "state")
 	return c
 }
@@ -48,7 +49,11 @@ func TestCouplesNumberStaysTheirs(t *testing.T) {
 			continue // the wedding's aliases have changed first
 		}
 	}
-	n.follow("40", nil, 0).wantCouple("77") // as in the API
+	n.follow("40", plannerViewer, 0).wantCouple("77")
+	unsure := n.follow("40", nil, 0).do(`"history":{"channel":"wedsync:wedding:40","limit":1}`, func(p *protocol.Push) { t.Errorf("a client without a viewer got %v", p) })
+	if unsure.Error != nil || len(unsure.History.Publications) > 0 {
+		t.Errorf("without a viewer, the history of an ID with two meanings is %v", unsure)
+	}
 	list.await("12", "40")
 }
 

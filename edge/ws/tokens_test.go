@@ -159,7 +159,7 @@ func TestJWKS(t *testing.T) {
 	p.offer(jwkOf("a", first), jwkOf("r", rsaKey()), map[string]string{"kty": "OKP", "kid": "o"}, map[string]string{"kty": "RSA", "use": "enc", "kid": "e"})
 	p.cache.Store("public, max-age=3600")
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.JWKS, c.Now = p.URL, time.now })
-	claims := jwt.MapClaims{"sub": "u"}
+	claims := jwt.MapClaims{"sub": "u", "exp": farFuture}
 	in := func(token string) {
 		t.Helper()
 		dialRaw(t, n.addr).connect(token)
@@ -176,7 +176,7 @@ func TestJWKS(t *testing.T) {
 			t.Errorf("%v, want a temporary error %d", r, code)
 		}
 	}
-	in(all(t)) // HS256 needs none
+	in(sign(t, claims, key)) // HS256 needs none
 	wantAsked(0)
 	for range 3 {
 		in(signWith(jwt.SigningMethodES256, first, "a", claims))
