@@ -95,7 +95,7 @@ func TestAFurtherOwnerVariableOnlyNarrowsAccess(t *testing.T) {
 		{`"weddingId":"nobody"`, `"weddingId":"nobody","coupleId":"h1"`, ""},
 		{`"supplierId":"agency.rose.1"`, `"supplierId":"agency.rose.1","hall":"north"`, ""},
 		// The product creates these. Early releases stored what an owner created in the same way.
-		{``, `"supplierId":"band","stage":"2"`, "h1 h2"},
+		{``, `"supplierId":"band","desk":"news"`, "h1 h2"},
 		{``, `"supplierId":"band","coupleId":"h2"`, "h2"},
 		{``, `"supplierId":"band","venueId":"5"`, ""},
 		// This is last, because the couple's webhook makes the channel that all of these share one of their wedding's.

@@ -154,6 +154,9 @@ func TestAnotherChannelDoesNotReplaceASuppliersDashboard(t *testing.T) {
 			a.engage("w1", "photos", "17")
 			a.engage("w1", "flowers", "18")
 			a.step("PUT w1/participants/19", `{"name":"Band"}`) // no mapping reaches its dashboard
+			if id != "w1" {                                     // the band is not in the duplicate, so only a mapping shows that the channel is theirs
+				a.call("PUT /api/mappings/jobs", `{"pattern":"supplier:jobs:{supplierId}","types":["note.added"],"targets":[{"integration":"archive"}]}`)
+			}
 			for _, supplier := range []string{"17", "19"} {
 				a.emit("supplier:jobs:"+supplier, "timeline.updated", 0, `"coupleId":%q,"venue":"Boathouse"`, id)
 			}
