@@ -204,7 +204,7 @@ func plantMarkers(d *desk) {
 		d.t.Fatalf("the receipt: %+v, %v", sent, err)
 	}
 	d.awaitRecord("the receipt", func(r *event.Record) bool { return r.Receipt != nil })
-	d.do("weddings", "confirm", markerID, "42", "--comment", "Spoke about "+markerName) // questions and answers
+	d.do("weddings", "confirm", "couple:"+markerID, "42", "--comment", "Spoke about "+markerName) // questions and answers
 	d.awaitRecord("the answer", func(r *event.Record) bool { return r.Confirmation != nil && r.Confirmation.Kind == "confirmed" })
 
 	code := func(address string) url.Values {
@@ -283,7 +283,7 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 				return missing, len(missing) == 0
 			})
 
-			for _, subject := range [][]string{{markerID}, {"--person", markerAddress}} {
+			for _, subject := range [][]string{{"couple:" + markerID}, {"--person", markerAddress}} {
 				var seen, erased eraseResult
 				d.read(&seen, append([]string{"erase", "--dry-run"}, subject...)...)
 				d.read(&erased, append([]string{"erase", "--yes"}, subject...)...)
