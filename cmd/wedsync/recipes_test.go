@@ -172,7 +172,7 @@ func TestApplyPointsOutMistypedPlaceholders(t *testing.T) {
 	address := "https://crm.example.com/" + strings.Repeat("jobs/", 20)
 	apply := func(settings string, parts ...string) {
 		t.Helper()
-		const manifest = `integrations: [{id: crm, vendor: webhook, category: crm, secrets: {url_secret: k}, settings: {signature: none, %s}}]`
+		const manifest = `integrations: [{id: crm, vendor: webhook, category: crm, everybody: true, secrets: {url_secret: k}, settings: {signature: none, %s}}]`
 		got := p.run("apply", "-y", "-f", p.manifest(fmt.Sprintf(manifest, settings)))
 		p.wantOne(settings, []string{got.out + got.errors}, parts...)
 	}
