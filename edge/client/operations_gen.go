@@ -617,6 +617,7 @@ type StoredDelivery struct {
 	AcceptedAt    time.Time         `json:"acceptedAt"`
 	Agency        string            `json:"agency,omitzero"`
 	Author        string            `json:"author,omitzero"`
+	Basis         int               `json:"basis,omitzero"`
 	Body          any               `json:"body"`
 	Bulk          bool              `json:"bulk,omitzero"`
 	Category      string            `json:"category"`
@@ -634,6 +635,7 @@ type StoredDelivery struct {
 	ID            string            `json:"id"`
 	Integration   string            `json:"integration"`
 	Kind          string            `json:"kind,omitzero"`
+	Mapping       string            `json:"mapping,omitzero"`
 	News          *News             `json:"news,omitzero"`
 	NotBefore     time.Time         `json:"notBefore,omitzero"`
 	Origin        *Origin           `json:"origin,omitzero"`
@@ -643,6 +645,7 @@ type StoredDelivery struct {
 	Queued        uint64            `json:"queued,omitzero"`
 	Quiet         *ZonedQuietHours  `json:"quiet,omitzero"`
 	Recipient     string            `json:"recipient,omitzero"`
+	RecordKey     string            `json:"recordKey,omitzero"`
 	Replay        int               `json:"replay,omitzero"`
 	RoutedAt      time.Time         `json:"routedAt"`
 	Run           string            `json:"run,omitzero"`
@@ -1369,13 +1372,16 @@ type Integration struct {
 	// Disabled A disabled integration neither sends nor receives. Its deliveries are skipped.
 	Disabled bool `json:"disabled,omitzero"`
 
-	// Everybody True if the integration has no owner and gets all owners' events. With api.requireOwner, an integration without an owner must set this.
+	// Everybody True if the integration has no owner and gets all owners' events. A system without an owner must set this; an account for email, SMS, WhatsApp or Slack need not.
 	Everybody bool `json:"everybody,omitzero"`
 
 	// ID 1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path.
-	ID     string `json:"id,omitzero"`
-	Limits Limits `json:"limits,omitzero"`
-	Name   string `json:"name,omitzero"`
+	ID string `json:"id,omitzero"`
+
+	// InSettings True if the settings of the installation or an agency name the integration in accounts. Ignored in requests.
+	InSettings bool   `json:"inSettings,omitzero"`
+	Limits     Limits `json:"limits,omitzero"`
+	Name       string `json:"name,omitzero"`
 
 	// OldSecrets The names of rotated secrets whose previous value is still valid. Omitted from lists and ignored in requests.
 	OldSecrets []string `json:"oldSecrets,omitzero"`
@@ -1400,6 +1406,9 @@ type Integration struct {
 
 	// Settings An object. See /api/vendors for each vendor's fields.
 	Settings any `json:"settings,omitzero"`
+
+	// Unencrypted True if the integration may call a public address without TLS. Without it, such an address is refused unless the integration already has it.
+	Unencrypted bool `json:"unencrypted,omitzero"`
 
 	// V The record's format version. Ignored in requests.
 	V int `json:"v,omitzero"`
@@ -1798,6 +1807,9 @@ type Mapping struct {
 
 	// Revision If set in a request, the request fails unless this is still the stored revision.
 	Revision uint64 `json:"revision,omitzero"`
+
+	// Shared Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel.
+	Shared bool `json:"shared,omitzero"`
 
 	// Targets Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md.
 	Targets []Target `json:"targets"`
@@ -4378,6 +4390,12 @@ type FindWaitingParams struct {
 	Limit int `form:"limit" json:"limit,omitzero"`
 }
 
+// GiveUpDeliveryParams defines parameters for GiveUpDelivery.
+type GiveUpDeliveryParams struct {
+	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
+	IdempotencyKey string `json:"Idempotency-Key,omitzero"`
+}
+
 // DeleteEventTypeParams defines parameters for DeleteEventType.
 type DeleteEventTypeParams struct {
 	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
@@ -5548,6 +5566,14 @@ func (o Operations) GetDelivery(ctx context.Context, id string, params *GetDeliv
 	return result, err
 }
 
+// GiveUpDelivery calls POST /api/deliveries/{id}/give-up.
+//
+// Make a pending delivery a dead letter. The deliveries behind it are then sent. The dead letter has the reason given_up, and can be replayed.
+func (o Operations) GiveUpDelivery(ctx context.Context, id string, params *GiveUpDeliveryParams) error {
+	r := request{method: "POST", route: "/api/deliveries/{id}/give-up", params: params, ids: []any{id}}
+	return o.perform(ctx, r, nil)
+}
+
 // EventTypesParams defines parameters for EventTypes.
 type EventTypesParams struct{}
 
@@ -6045,7 +6071,7 @@ func (o Operations) ListPeople(ctx context.Context, params *ListPeopleParams) (r
 
 // InvitePerson calls POST /api/people.
 //
-// Invite a person, or change her name or role. If the owner already has a person with the address, that person is changed and keeps her id. The person must not have more access than the calling key.
+// Invite a person, or change her name or role. If the owner already has a person with the address, that person is changed and keeps her id. Another role is a conflict, unless changeRole is set. The person must not have more access than the calling key.
 func (o Operations) InvitePerson(ctx context.Context, body Invitee, params *InvitePersonParams) (result InvitedPerson, err error) {
 	r := request{method: "POST", route: "/api/people", params: params, body: body}
 	err = o.perform(ctx, r, &result)

@@ -570,6 +570,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/deliveries/{id}/give-up": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Make a pending delivery a dead letter
+         * @description The deliveries behind it are then sent. The dead letter has the reason given_up, and can be replayed.
+         */
+        post: operations["give-up-delivery"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/event-types": {
         parameters: {
             query?: never;
@@ -1311,7 +1331,7 @@ export interface paths {
         put?: never;
         /**
          * Invite a person, or change her name or role
-         * @description If the owner already has a person with the address, that person is changed and keeps her id. The person must not have more access than the calling key.
+         * @description If the owner already has a person with the address, that person is changed and keeps her id. Another role is a conflict, unless changeRole is set. The person must not have more access than the calling key.
          */
         post: operations["invite-person"];
         delete?: never;
@@ -3028,6 +3048,8 @@ export interface components {
             acceptedAt: string;
             agency?: string;
             author?: string;
+            /** Format: int32 */
+            basis?: number;
             body: unknown;
             bulk?: boolean;
             category: string;
@@ -3047,6 +3069,7 @@ export interface components {
             id: string;
             integration: string;
             kind?: string;
+            mapping?: string;
             news?: components["schemas"]["News"];
             /** Format: date-time */
             notBefore?: string;
@@ -3058,6 +3081,7 @@ export interface components {
             queued?: number;
             quiet?: components["schemas"]["QuietHours"];
             recipient?: string;
+            recordKey?: string;
             /** Format: int64 */
             replay?: number;
             /** Format: date-time */
@@ -3753,10 +3777,12 @@ export interface components {
             contact?: string;
             /** @description A disabled integration neither sends nor receives. Its deliveries are skipped. */
             disabled?: boolean;
-            /** @description True if the integration has no owner and gets all owners' events. With api.requireOwner, an integration without an owner must set this. */
+            /** @description True if the integration has no owner and gets all owners' events. A system without an owner must set this; an account for email, SMS, WhatsApp or Slack need not. */
             everybody?: boolean;
             /** @description 1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path. */
             id?: string;
+            /** @description True if the settings of the installation or an agency name the integration in accounts. Ignored in requests. */
+            inSettings?: boolean;
             limits?: components["schemas"]["Limits"];
             name?: string;
             /** @description The names of rotated secrets whose previous value is still valid. Omitted from lists and ignored in requests. */
@@ -3783,6 +3809,8 @@ export interface components {
             secretNames?: string[];
             /** @description An object. See /api/vendors for each vendor's fields. */
             settings?: unknown;
+            /** @description True if the integration may call a public address without TLS. Without it, such an address is refused unless the integration already has it. */
+            unencrypted?: boolean;
             /**
              * Format: int64
              * @description The record's format version. Ignored in requests.
@@ -3881,6 +3909,8 @@ export interface components {
             scopes: string[];
         };
         Invitee: {
+            /** @description Allows changing the role of a person who is already invited. */
+            changeRole?: boolean;
             /** @description The address that gets the person's sign-in codes. */
             email: string;
             /** @description Shown in the audit log and in a wedding's history: 1 to 64 characters, without a slash. */
@@ -4186,6 +4216,8 @@ export interface components {
              * @description If set in a request, the request fails unless this is still the stored revision.
              */
             revision?: number;
+            /** @description Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel. */
+            shared?: boolean;
             /** @description Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md. */
             targets: components["schemas"]["Target"][];
             /** @description The name, or a generated description if the mapping has none. Ignored in requests. */
@@ -7618,6 +7650,39 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Traced"];
                 };
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "give-up-delivery": {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The delivery id: dlv_ followed by 32 hex digits. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description An error */
             default: {

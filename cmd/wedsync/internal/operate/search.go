@@ -2,8 +2,6 @@ package operate
 
 import (
 	"context"
-	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -77,11 +75,9 @@ type deliveriesGiveUpCmd struct {
 }
 
 func (c deliveriesGiveUpCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	resp, err := node.API.Do(ctx, http.MethodPost, "/api/deliveries/"+url.PathEscape(c.ID)+"/give-up", nil, nil)
-	if err != nil {
+	if err := node.API.Operations().GiveUpDelivery(ctx, c.ID, nil); err != nil {
 		return node.Explain(err)
 	}
-	_ = resp.Body.Close() // it is empty
 	return p.Result(map[string]string{"id": c.ID}, "%s: given up; \"wedsync dead\" lists it for a replay", c.ID)
 }
 
