@@ -35,7 +35,6 @@ func (c roleCluster) pids() []int {
 
 // roles measures what each role costs in a cluster of three core nodes, a worker and an edge node.
 func roles(b *bench) []row {
-	b = b.with(seasonSlots)
 	s, cores := newInstallation(b.scaled(rolesChannels), b.startVendor()), b.startTrio()
 	worker, edge := b.join(cores[0], "worker", "worker"), b.join(cores[0], "edge", "edge")
 	s.connect(cores[0])

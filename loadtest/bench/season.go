@@ -21,8 +21,6 @@ const (
 	factsEvery          = 5  // every fifth event states facts
 	seasonRate          = 500
 	seasonTurn          = 3 * time.Second
-	// seasonSlots is enough call slots that a burst of events does not wait for one.
-	seasonSlots = "delivery.maxConcurrentWebhooks=500"
 	// idleWatch covers one evaluation of the alerts.
 	idleWatch = 15 * time.Second
 )
@@ -135,7 +133,7 @@ func (b *bench) startSeason(channels int) seasonRun {
 	s.fill(n)
 	n.mapAll()
 	must.Do(n.Stop(b.Ctx))
-	n.cfg.Flags = append(n.cfg.Flags, "--set", "log.syncAlways=true", "--set", seasonSlots, "--clickhouse", "embedded")
+	n.cfg.Flags = append(n.cfg.Flags, "--set", "log.syncAlways=true", "--clickhouse", "embedded")
 	n.restart()
 	b.Until("the recorder has connected to ClickHouse", 500*time.Millisecond, func() bool {
 		return strings.Contains(n.get("/metrics"), "\nwedsync_recorder_connected 1\n") // the metric does not exist before that
