@@ -85,7 +85,7 @@ func (a agency) moveByWebhook(owner, place string, weddings ...string) {
 func TestAFurtherOwnerVariableOnlyNarrowsAccess(t *testing.T) {
 	t.Parallel()
 	product := openHalls(t)
-	product.call("PUT /api/mappings/stages", `{"pattern":"unused:{stage}","targets":[{"category":"stages"}]}`)
+	product.call("PUT /api/mappings/desks", `{"pattern":"unused:{desk}","targets":[{"category":"desks"}]}`)
 	for i, c := range []struct{ creator, owner, want string }{
 		{`"hall":"north"`, `"hall":"north","supplierId":"band"`, "h2 h3"},
 		{`"supplierId":"band"`, `"hall":"north","supplierId":"band"`, "h1 h2"},

@@ -223,7 +223,9 @@ func (s *Service) findDelivery(f *failure, matches []registry.Match, ev *event.E
 func (s *Service) failedDelivery(f *failure, match registry.Match, ev *event.Event) *event.Delivery {
 	d := routing.NewDelivery(ev, &f.entry.Integration, match.Vars, s.Now().UTC())
 	d.ID, d.Recipient, d.Replay = f.ref.DeliveryID, match.Recipient, f.ref.Replay+1
-	s.Registry.SetBasis(d, match)
+	if match.Entry != nil { // otherwise it is refused, and only its failure is recorded
+		s.Registry.SetBasis(d, match)
+	}
 	d.Quiet, d.Critical = match.Quiet(ev.Type), match.Critical(ev.Type)
 	d.Urgent = d.Critical || s.Weddings.Imminent(d)
 	d.Failed = &event.Failure{Code: f.receipt.Reason, Detail: f.receipt.Detail, Times: f.ref.Failed + 1}
