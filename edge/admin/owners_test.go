@@ -96,10 +96,12 @@ func routeCases(dead, revision uint64, address, key, person string) map[string]r
 		"POST /admin/dead-letters/{seq}/replay":  later(1, letter("/replay")),
 		"POST /admin/dead-letters/{seq}/discard": later(1, routeCase{path: "/admin/dead-letters/%s/discard", alpha: fmt.Sprint(dead + 3), nothing: "999", form: formOf()}),
 
-		"GET /admin/deliveries":    {path: "/admin/deliveries", public: true}, // there is no ClickHouse here
-		"GET /admin/delivery/{id}": {path: "/admin/delivery/dlv_alpha", public: true},
-		"GET /admin/slo":           {path: "/admin/slo?by=integration"},
-		"GET /admin/audit":         {path: "/admin/audit", public: true},
+		"GET /admin/deliveries":             {path: "/admin/deliveries", public: true}, // there is no ClickHouse here
+		"GET /admin/delivery/{id}":          {path: "/admin/delivery/dlv_alpha", public: true},
+		"POST /admin/delivery/{id}/give-up": {path: "/admin/delivery/dlv_alpha/give-up", form: formOf(), public: true}, // the API's test has a pending one
+
+		"GET /admin/slo":   {path: "/admin/slo?by=integration"},
+		"GET /admin/audit": {path: "/admin/audit", public: true},
 
 		"GET /admin/dead-letters.csv": {path: "/admin/dead-letters.csv"},
 		"GET /admin/deliveries.csv":   {path: "/admin/deliveries.csv", public: true},
