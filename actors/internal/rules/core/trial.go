@@ -28,8 +28,8 @@ type (
 	// Yield is the input that allows one trial. It must follow the Postpone of a lane's head that has just been refused.
 	Yield struct {
 		Task *Task
-		// Probe means that the trial only finds out whether the vendor is up. It is made with the first task that is not about the
-		// head's wedding, and the tasks before that stay in the lane.
+		// Probe means that the trial only finds out whether the vendor is up. It is made with the first task about another
+		// wedding than the head's, and the tasks before that stay in the lane.
 		Probe bool
 	}
 	// RequestTrial is the input that hurries a refused head if a task behind it has not been refused yet. The head goes first,
@@ -68,7 +68,7 @@ func (in *Inbox) candidate(head *Task) (next *Task) {
 	var seen laneOffsets
 	seen.isRepeat(head)
 	for _, t := range in.Behind(head) {
-		if seen.isRepeat(t) || head.trial.probing && sameWedding(head, t) {
+		if seen.isRepeat(t) || head.trial.probing && !otherWeddings(head, t) {
 			continue
 		}
 		if !t.Retry.Refusal.Permanent {
@@ -81,8 +81,10 @@ func (in *Inbox) candidate(head *Task) (next *Task) {
 	return next
 }
 
-func sameWedding(a, b *Task) bool {
-	return a.Delivery.WeddingID != "" && a.Delivery.WeddingID == b.Delivery.WeddingID
+// otherWeddings reports whether two tasks are about different weddings. Only then is their order known not to matter.
+func otherWeddings(a, b *Task) bool {
+	first, second := a.Delivery.WeddingID, b.Delivery.WeddingID
+	return first != "" && second != "" && first != second
 }
 
 // isRepeat must be called with the tasks of a lane in order. It reports whether a task's event was offered again after a crash. Such

@@ -14,7 +14,8 @@ import (
 
 // A system that cannot handle one event looks like one that is down, as long as each probe repeats that event. If one delivery alone
 // has opened the breaker, its failure is therefore followed immediately by a probe with another wedding's. If that fails too, the
-// vendor is down. If it arrives, the first gets a few last attempts, because the vendor may have recovered between the two calls.
+// vendor is down, and the count begins again. If it arrives, the first gets a few last attempts, because the vendor may have
+// recovered between the two calls.
 
 const (
 	// lastAttempts is how often a delivery may fail after a probe has passed it.
@@ -27,7 +28,6 @@ const (
 type suspect struct {
 	task     *core.Task // the only one that has failed, or nil
 	failures int        // of that task
-	outage   bool       // several tasks have failed, or one has in a way that cannot depend on its event
 }
 
 // isServerError reports whether a failure may depend on the event. Any other status, or no response, indicates an outage.
@@ -46,7 +46,7 @@ func (in *integration) isSuspect(t *core.Task, now time.Time) bool {
 // updateSuspect notes the result of a task's attempt.
 func (in *integration) updateSuspect(now time.Time, t *core.Task, a *exchange.Result) {
 	s := &in.suspect
-	alone := !s.outage && (s.task == nil || s.task == t)
+	alone := s.task == nil || s.task == t
 	if alone && isServerError(a) {
 		s.task = t
 		s.failures++
@@ -56,7 +56,7 @@ func (in *integration) updateSuspect(now time.Time, t *core.Task, a *exchange.Re
 		first.Passed = a.Verdict.Kind == adapter.KindDelivered
 		in.step(core.Hurry{Task: first, At: now}) // it goes first again
 	}
-	*s = suspect{outage: a.Verdict.Fault}
+	*s = suspect{}
 	if a.Verdict.Kind == adapter.KindDelivered && len(t.Attempts) > 0 {
 		in.flakyUntil = now.Add(flakyFor)
 	}
