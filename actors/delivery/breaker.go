@@ -59,6 +59,7 @@ type Breaker struct {
 	failures int           // consecutive failures while closed
 	wait     time.Duration // the current delay between opening and probing
 	next     time.Time     // when the probe is due, while open
+	refused  bool          // Refuse has opened it
 }
 
 // NewBreaker returns a closed breaker. Zero fields of cfg take their defaults.
@@ -118,7 +119,11 @@ func (b *Breaker) Failure(now time.Time, probe bool) (changed bool) {
 	return true
 }
 
-func (b *Breaker) open(until time.Time) { b.state, b.failures, b.next = Open, 0, until }
+func (b *Breaker) open(until time.Time) {
+	b.state, b.next = Open, until
+	b.failures = 0
+	b.refused = false
+}
 
 // maxRefusalDelay is the longest delay between probes while the vendor rejects every call. A person has to fix
 // such a problem, and a vendor may lock an account after too many rejected calls.
@@ -136,6 +141,7 @@ func (b *Breaker) Refuse(now time.Time, probe bool, atLeast time.Duration) {
 		return
 	}
 	b.open(now.Add(max(b.wait, atLeast)))
+	b.refused = true
 }
 
 // Ask opens the breaker, resets its delay and makes a probe due immediately.
@@ -144,8 +150,12 @@ func (b *Breaker) Ask(now time.Time) {
 	b.open(now)
 }
 
-// Hurry makes the next probe of an open breaker due immediately. The delay keeps growing.
-func (b *Breaker) Hurry(now time.Time) { b.next = now }
+// Hurry makes the next probe of an open breaker due immediately, unless the vendor has refused the last. The delay keeps growing.
+func (b *Breaker) Hurry(now time.Time) {
+	if !b.refused {
+		b.next = now
+	}
+}
 
 // Cancel reports that an allowed probe was not sent. The breaker opens again, with a probe due immediately.
 // Cancel does nothing unless the breaker is half-open.

@@ -336,3 +336,15 @@ func playBreaker(t *testing.T, script []byte) {
 		t.Fatal("it does not allow a call, however long one waits")
 	}
 }
+
+func TestOnlyAProbeAfterAFailureIsHurried(t *testing.T) {
+	t.Parallel()
+	failed, refused := delivery.NewBreaker(delivery.BreakerConfig{Threshold: 1}), delivery.NewBreaker(delivery.BreakerConfig{})
+	failed.Failure(t0, false)
+	refused.Refuse(t0, false, time.Minute)
+	failed.Hurry(t0)
+	refused.Hurry(t0)
+	if afterFailure, afterRefusal := failed.Allow(t0), refused.Allow(t0); !afterFailure || afterRefusal {
+		t.Errorf("a probe is allowed after a failure: %t, and after a refusal: %t", afterFailure, afterRefusal)
+	}
+}
