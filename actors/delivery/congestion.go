@@ -8,10 +8,22 @@ func (g *Gate) Full() bool {
 		return false
 	}
 	for _, v := range g.entries {
-		queued := v.list != nil && v.list != &g.reserved
-		if queued && g.withinLimits(v) {
+		if g.waitsWithinLimits(v) {
 			return true
 		}
 	}
 	return false
+}
+
+// NodeLimited reports whether an integration waits only because the node has too few free slots.
+func (g *Gate) NodeLimited(id string) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	v := g.entries[id]
+	return v != nil && g.onlyReserveLeft() && g.waitsWithinLimits(v)
+}
+
+func (g *Gate) waitsWithinLimits(v *gateEntry) bool {
+	queued := v.list != nil && v.list != &g.reserved
+	return queued && g.withinLimits(v)
 }

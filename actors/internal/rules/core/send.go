@@ -259,7 +259,7 @@ func (in *Inbox) end(t *Task) {
 // finish lets the task's lane continue. A duplicate has no result.
 func (in *Inbox) finish(t *Task, r Result) {
 	t.state, t.result = Finished, r
-	in.sweeps.finished = true
+	in.sweeps.finished++
 	in.bytes -= t.size
 	in.uncount(t)
 	in.releasable = in.releasable || !t.unsaved

@@ -121,7 +121,7 @@ type queueState struct {
 
 type sweepState struct {
 	scheduled bool
-	finished  bool   // a task has finished since the last sweep
+	finished  int    // tasks that have finished since the last sweep
 	slotsFull int    // consecutive sweeps with Sweep.SlotsFull
 	spillTo   uint64 // tasks up to this number must be stored
 	remove    bool   // all removable entries must be removed
@@ -176,8 +176,12 @@ func (m Sweep) apply(in *Inbox) {
 		in.take(in.deferred)
 	}
 	s.scheduled, s.full, s.saved, s.remove = false, false, false, len(in.removable) > 0
-	moving := (s.finished || m.AwaitsSlot) && in.when.Spare
-	s.finished = false
+	pace := s.finished
+	if m.AwaitsSlot {
+		pace = max(pace, 1)
+	}
+	moving := in.when.Spare && len(in.volatile) <= pace*spillLatest // a longer line would be spilled anyway
+	s.finished = 0
 	for _, t := range in.volatile {
 		t.sweeps++
 		switch {

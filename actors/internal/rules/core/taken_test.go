@@ -14,6 +14,7 @@ func TestTheKindOfWaitDecidesWhenAnOfferIsTakenAndSpilled(t *testing.T) {
 	for name, tc := range map[string]struct {
 		sweep          core.Sweep
 		heavy, crowded bool
+		more           uint64 // offers
 		want           sweeps
 	}{
 		"vendor":                    {sweep: core.Sweep{}, want: sweeps{1, 10}},
@@ -21,13 +22,14 @@ func TestTheKindOfWaitDecidesWhenAnOfferIsTakenAndSpilled(t *testing.T) {
 		"owner's slot":              {sweep: core.Sweep{AwaitsSlot: true}, want: sweeps{1, 100}},
 		"owner's slot, heavy":       {sweep: core.Sweep{AwaitsSlot: true}, heavy: true, want: sweeps{1, 100}},
 		"slot, without much memory": {sweep: core.Sweep{AwaitsSlot: true}, crowded: true, want: sweeps{1, 10}},
+		"slot, in a long line":      {sweep: core.Sweep{AwaitsSlot: true}, more: 100, want: sweeps{1, 10}},
 		"node's slot":               {sweep: full, want: sweeps{1, 100}},
 		"node's slot, heavy":        {sweep: full, heavy: true, want: sweeps{21, 100}},
 	} {
-		const offers = 3
+		offers := 3 + tc.more
 		h := newHarness(core.Retries{})
 		h.step(core.Conditions{Lease: true, Load: true, Accept: true, Spare: !tc.crowded})
-		for seq := range uint64(offers) {
+		for seq := range offers {
 			d := routed("a", seq+1)
 			d.Heavy = tc.heavy
 			h.offer(d)
@@ -38,7 +40,7 @@ func TestTheKindOfWaitDecidesWhenAnOfferIsTakenAndSpilled(t *testing.T) {
 			if replies := all[core.Reply](effects); len(replies) > 0 && replies[0].Taken == offers {
 				taken = sweep
 			}
-			if syncs := all[core.Sync](effects); len(syncs) > 0 && len(syncs[0].Store) == offers {
+			if syncs := all[core.Sync](effects); len(syncs) > 0 && len(syncs[0].Store) == int(offers) {
 				spilled = sweep
 			}
 		}

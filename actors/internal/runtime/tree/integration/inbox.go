@@ -101,7 +101,7 @@ func (in *integration) sweepNow() {
 	holds, idle := in.holds(), in.calling() == 0
 	onlyAsking := idle && !in.queued && holds.Applies(hold.Wedding)
 	awaitsSlot := idle && in.queued
-	in.step(core.Sweep{Behind: holds.Applies(hold.Busy) || onlyAsking, AwaitsSlot: awaitsSlot, SlotsFull: awaitsSlot && in.cfg.Gate.Full()})
+	in.step(core.Sweep{Behind: holds.Applies(hold.Busy) || onlyAsking, AwaitsSlot: awaitsSlot, SlotsFull: awaitsSlot && in.cfg.Gate.NodeLimited(in.id)})
 }
 
 // sync starts a worker that uses the log for the Inbox.
