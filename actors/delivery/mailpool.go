@@ -95,9 +95,10 @@ func (p *mailPool) acquire(ctx context.Context, login mailLogin, patience time.D
 func (p *mailPool) release(turn mailTurn, c *mailConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	wanted := turn.account.line.Len() > p.limit // a mail is waiting for this turn
 	switch {
 	case c == nil:
-	case p.closed, p.idle >= p.maxIdle:
+	case p.closed, p.idle >= p.maxIdle && !wanted:
 		c.close()
 	default:
 		a, idle := turn.account, &idleConn{conn: c}
