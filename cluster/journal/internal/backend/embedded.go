@@ -124,6 +124,9 @@ func (b *embedded) startServer(network *natsserver.Network) (*server.Server, err
 	log := &natsserver.Log{
 		Logger: b.Logger.With().Str("component", "log").Logger(), Corrupt: b.Checker.VerifyBlock, WriteFailed: b.Watchdog.WriteFailed,
 	}
+	if network == nil {
+		log.SyncFailed = b.Watchdog.SyncFailed
+	}
 	natsserver.WarnIfUnreviewed(log.Logger, server.VERSION)
 	srv.SetLoggerV2(log, false, false, false)
 	srv.Start() // returns when the streams are recovered, or with a fatal message

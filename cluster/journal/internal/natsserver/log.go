@@ -1,6 +1,7 @@
 package natsserver
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -17,6 +18,8 @@ type Log struct {
 	Logger zerolog.Logger
 	// WriteFailed is called when the server closes a part of the log until its next start. It is optional, and must not block.
 	WriteFailed func(message string)
+	// SyncFailed is called first if the cause is a failed sync. It is optional, and must not block.
+	SyncFailed func(error)
 	// Corrupt, if not nil, receives the path of a block that the server is about to cut off. The server holds its locks meanwhile.
 	Corrupt func(path string)
 
@@ -58,12 +61,24 @@ var brokenConnection = regexp.MustCompile(` - [cr]id:.*(broken pipe|connection r
 // the locks that it holds during a write.
 var writeError = regexp.MustCompile(`^(?:RAFT|Filestore|JetStream stream|JetStream cluster meta).* [Cc]ritical write error: (.*)`)
 
+// syncError matches the text of an *os.PathError from a sync, which may be wrapped.
+var syncError = regexp.MustCompile(`(^|: )sync `)
+
+func (l *Log) reportWriteError(cause string) {
+	if l.SyncFailed != nil && syncError.MatchString(cause) {
+		l.SyncFailed(errors.New(cause))
+	}
+	if l.WriteFailed != nil {
+		l.WriteFailed(cause)
+	}
+}
+
 // Errorf drops the first failure to connect to a node, which is normal when nodes start or stop together. A
 // lasting failure is logged later (see routeReports).
 func (l *Log) Errorf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
-	if m := writeError.FindStringSubmatch(text); m != nil && l.WriteFailed != nil {
-		l.WriteFailed(m[1])
+	if m := writeError.FindStringSubmatch(text); m != nil {
+		l.reportWriteError(m[1])
 	}
 	if strings.Contains(text, "connect to route (attempt 1)") || isRefusal(text) {
 		return

@@ -25,3 +25,20 @@ func TestServerLog(t *testing.T) {
 		t.Errorf("it wrote\n%swant\n%s", out.String(), want)
 	}
 }
+
+func TestAFailedSyncIsToldFromOtherWriteErrors(t *testing.T) {
+	t.Parallel()
+	for cause, want := range map[string]bool{
+		"sync data/log/1.blk: input/output error":           true,
+		"flushing: sync /srv/log/1.blk: input/output error": true,
+		"open /srv/wedsync data/1.blk: too many open files": false,
+		"write /srv/wedsync/1.blk: no space left on device": false,
+	} {
+		syncFailed, reported := false, ""
+		log := &natsserver.Log{Logger: zerolog.Nop(), SyncFailed: func(error) { syncFailed = true }, WriteFailed: func(m string) { reported = m }}
+		log.Errorf("Filestore [EV] Critical write error: %s", cause)
+		if syncFailed != want || reported != cause {
+			t.Errorf("%s: counts as a failed sync: %t; reported as %q", cause, syncFailed, reported)
+		}
+	}
+}
