@@ -113,6 +113,9 @@ func TestOneHangingHostDoesNotMakeTheGateFull(t *testing.T) {
 		if got := gate.Full(); got != want {
 			t.Errorf("full is %t with %d hosts, want %t", got, hosts, want)
 		}
+		if got := gate.NodeLimited("299"); got != want {
+			t.Errorf("with %d hosts, the last call waits for the node: %t", hosts, got)
+		}
 	}
 }
 
