@@ -89,22 +89,6 @@ func TestBadEventIsFoundAfterAnotherKindOfFailure(t *testing.T) {
 	s.wantNotes(t, "b1")
 }
 
-func TestEventsWithoutAWeddingKeepTheirOrderThroughServerErrors(t *testing.T) {
-	t.Parallel()
-	n, s := start(t), newSink(t)
-	n.connect("studio", s)
-	s.answers(func(r receipt) int {
-		if r.note == "first" && s.callsFor("first") < 12 {
-			return http.StatusInternalServerError
-		}
-		return http.StatusOK
-	})
-	for _, note := range []string{"first", "second"} {
-		n.append("studio", "all", note, fmt.Sprintf(`{"ceremonyTime":"2027-06-12T16:00:00+02:00","notes":%q}`, note))
-	}
-	s.wantNotes(t, "first", "second")
-}
-
 func TestOutageWithServerErrorsCostsNoDelivery(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

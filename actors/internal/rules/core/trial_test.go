@@ -135,3 +135,19 @@ func TestRefusedTrialIsRepeatedOnItsOwnSchedule(t *testing.T) {
 		t.Errorf("%v were given up, want 1", givenUp)
 	}
 }
+
+func TestAProbePassesOnlyAnotherWedding(t *testing.T) {
+	t.Parallel()
+	for weddings, passes := range map[[2]string]bool{{"a", "b"}: true, {"a", "a"}: false, {"a", ""}: false, {"", "b"}: false, {"", ""}: false} {
+		h := queuedLane(1, 2)
+		for task := range h.Tasks() {
+			task.Delivery.WeddingID = weddings[task.Delivery.EventSeq-1]
+		}
+		head := h.expect(t, 1)
+		h.step(core.Postpone{Task: head, Until: h.now.Add(time.Hour), Failed: true})
+		h.step(core.Yield{Task: head, Probe: true})
+		if probe := h.Next(h.now); (probe != nil) != passes {
+			t.Errorf("with the weddings %q, the probe is %+v", weddings, probe)
+		}
+	}
+}
