@@ -54,7 +54,8 @@ func TestAnAgencySeesOnlyItsAnalytics(t *testing.T) {
 		return out
 	}
 	connect := func(key, name, pattern string) string {
-		id := call(key, "POST integrations", `{"name":%q,"vendor":"webhook","category":"florist","settings":{"url":%q,"signature":"none"}}`, name, vendor.URL).ID
+		id := call(key, "POST integrations", `{"name":%q,"vendor":"webhook","category":"florist","everybody":%t,"settings":{"url":%q,"signature":"none"}}`,
+			name, key == product, vendor.URL).ID
 		call(key, "POST mappings", `{"pattern":%q,"targets":[{"integration":%q}]}`, pattern, id)
 		return id
 	}

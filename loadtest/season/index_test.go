@@ -3,6 +3,7 @@ package season_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,7 +33,7 @@ func (s *stage) indexProblem(ids []string) string {
 	for filter, want := range filters {
 		rows := list[struct{ ID string }](s, "/api/weddings?"+filter)
 		for _, id := range ids {
-			listed := slices.Contains(rows, struct{ ID string }{id})
+			listed := slices.Contains(rows, struct{ ID string }{strings.TrimPrefix(id, "wedding:")})
 			if listed != slices.Contains(want, id) {
 				return fmt.Sprintf("the list with %s has %v, but the stored weddings call for %v", filter, rows, want)
 			}
@@ -73,7 +74,7 @@ func TestIndexKeepsNumberedWeddingsApart(t *testing.T) {
 		s.settle()
 		publish("couple:updates:70", object{"weddingId": 71, "coupleName": "Max & Noor", "ceremonyTime": "2035-08-04T15:00:00Z"})
 		publish("supplier:dashboard:9", object{"coupleId": 70, "ceremonyTime": "2035-08-04T16:00:00Z"})
-		if problem := s.indexProblem([]string{"70", "71"}); problem != "" {
+		if problem := s.indexProblem([]string{"wedding:70", "wedding:71"}); problem != "" {
 			t.Error(problem)
 		}
 	})
