@@ -46,6 +46,7 @@ var technical = []string{
 	"actors/internal/runtime/tree/supervision.go",
 	"actors/internal/runtime/tree/timers.go",
 	"actors/internal/runtime/tree/treetest/",
+	"actors/registry/basis.go",
 	"actors/registry/grants.go",
 	"actors/registry/masterkey.go",
 	"actors/registry/registry.go",
