@@ -55,6 +55,8 @@ type Event struct {
 	// backlog, it waits for the other events of its class.
 	Heavy bool `json:"heavy,omitempty"`
 
+	// RoutedAgency is set when a delivery of the event is checked again. It is the agency that the wedding had at routing.
+	RoutedAgency string `json:"-"`
 	// Caller names the API key or the person that publishes the event, if Source does not.
 	Caller string `json:"-"`
 	// Current holds the facts of the event's wedding while the event is encoded for a person who may know them.

@@ -58,6 +58,9 @@ func (r *Registry) subjectOf(ev *event.Event) subject {
 	s.aboutWedding, s.weddingAgency = true, event.AgencyOfID(names[0].ID)
 	if weddings := r.weddings.Load(); weddings != nil {
 		s.weddingAgency = (*weddings).AgencyOfNames(names)
+		if ev.RoutedAgency != "" && !(*weddings).Has(names[0]) { // a deleted wedding has not left its agency
+			s.weddingAgency = ev.RoutedAgency
+		}
 	}
 	return s
 }

@@ -221,7 +221,9 @@ func (a *API) seesLetter(c caller, l *event.DeadLetter) bool {
 	if unchecked {
 		return true
 	}
-	return owners.NotFor(&l.Event, &e.Integration, d.Vars) == "" && !owners.OtherAgency(&l.Event, &e.Integration)
+	ev := l.Event
+	ev.RoutedAgency = d.Agency
+	return owners.NotFor(&ev, &e.Integration, d.Vars) == "" && !owners.OtherAgency(&ev, &e.Integration)
 }
 
 func (a *API) letter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error) {

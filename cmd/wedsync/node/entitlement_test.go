@@ -36,6 +36,31 @@ func TestAWeddingThatLeavesAnAgencyStopsItsPendingDeliveries(t *testing.T) {
 	}
 }
 
+func TestADeletedWeddingHasNotLeftItsAgency(t *testing.T) {
+	t.Parallel()
+	for _, pattern := range []string{"couple:updates:*", "couple:updates:{coupleId}"} {
+		t.Run(pattern, func(t *testing.T) {
+			t.Parallel()
+			product, _, _ := openAgencies(t)
+			product.book("r2")
+			product.call("PUT /api/weddings/r2/agency", `{"agency":"rose"}`)
+			own := product.ownedLedger("own", pattern, event.AgencyOwner("rose"))
+			own.setOpen()
+			product.call("POST /api/integrations/own/pause", `{"reason":"check"}`)
+			product.emit("couple:updates:r1", "note.added", 0, `"receipt":"leaves"`)
+			product.emit("couple:updates:r2", "wedding.cancelled", 0, `"coupleId":"r2","receipt":"cancelled"`)
+			product.call("PUT /api/weddings/r1/agency", `{"agency":""}`)
+			product.call("DELETE /api/weddings/r2", "")
+			product.call("POST /api/integrations/own/resume", "")
+			product.flush()
+			testkit.Eventually(t, "the cancellation alone", func() (string, bool) {
+				got := own.receipts()
+				return got, got == "cancelled"
+			})
+		})
+	}
+}
+
 func TestAPendingUpdateOfASystemFollowsItsOwner(t *testing.T) {
 	t.Parallel()
 	a := openAgency(t)

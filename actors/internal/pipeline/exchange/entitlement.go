@@ -70,6 +70,7 @@ func (s *Service) eventOf(ctx context.Context, d *event.Delivery) (*event.Event,
 	if err == nil && stored.Channel == d.Channel && stored.Type == d.EventType {
 		ev = new(*stored)
 	}
+	ev.RoutedAgency = d.Agency
 	if origin.IsNotice(d) {
 		ev.Channel, ev.Type = origin.Route(d)
 		ev.Source = "api"

@@ -100,7 +100,7 @@ func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.D
 	} else {
 		d.Event = &ev
 	}
-	ev.Seq = letter.EventSeq
+	ev.Seq, ev.RoutedAgency = letter.EventSeq, d.Agency
 	if origin.KindOf(d) == origin.KindCorrection {
 		ev = origin.AsCorrection(ev)
 	}
