@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -45,7 +44,7 @@ func createdSettings() []contract.Field {
 		{Name: "lookup_method", Label: "Lookup method", Default: http.MethodGet, Help: "GET to send the lookup as query parameters, or POST to send it as JSON"},
 		{Name: "lookup", Label: "Lookup", Lines: true, Example: `{"reference": weddingId}`, Help: "an expression that builds the lookup's parameters from weddingId"},
 		{Name: "lookup_id", Label: "Found ID", Example: "first(response.results)?.id", Help: "an expression that reads the ID from the response to a lookup, or is nil if there is no record"},
-		{Name: "lookup_success", Label: "Lookup success", Example: "response.errors == nil", Help: "a condition that the response to a lookup must meet; by default, it must meet the success setting and have a field that lookup_id reads"},
+		{Name: "lookup_success", Label: "Lookup success", Example: "response.errors == nil", Help: "a condition that the response to a lookup must meet; by default, it must list no errors and have a field that lookup_id reads"},
 	}
 }
 
@@ -62,7 +61,7 @@ type lookup struct {
 	parameters, id *expression.Expression
 	keyed          bool                   // it includes the key
 	success        *expression.Expression // may be nil
-	fields         []string               // a response that has other fields must have one of these
+	fields         []string               // without success, a response that has other fields must have one of these
 }
 
 // readCreated returns nil unless the record_url setting is set.
@@ -79,9 +78,7 @@ func readCreated(f *settings.Form) *createdRecords {
 	}
 	l.keyed = strings.Contains(l.url, weddingMark) || usesKeyVariable(parameters)
 	l.success = compile(f, "lookup_success", f.Text("lookup_success"), expression.Condition, expression.ResponseNames())
-	if l.success == nil {
-		l.fields, _ = expression.Reads(id, "response")
-	}
+	l.fields, _ = expression.Reads(id, "response")
 	refuseUnknownMarks(f, "record_url", r.url, recordMark, weddingMark, secretMark)
 	refuseUnknownMarks(f, "lookup_url", l.url, weddingMark, secretMark)
 	if l.url != "" || parameters != "" || id != "" {
@@ -213,21 +210,25 @@ func (c *genericConn) lookUp(ctx context.Context, w *record.Wedding, now time.Ti
 	if id != "" {
 		return id, nil
 	}
-	if err := l.checkEmpty(cmp.Or(l.success, c.success), a); err != nil {
+	if err := l.checkEmpty(a); err != nil {
 		return "", failed(a, contract.KindRetry, reasonUnexpected, "the lookup has failed, because "+err.Error()+"; if it has not, set lookup_success; the response is ")
 	}
 	return "", nil
 }
 
-// checkEmpty returns an error unless a response without an ID says that there is no record. success may be nil.
-func (l *lookup) checkEmpty(success *expression.Expression, a *event.Answer) error {
+// checkEmpty returns an error unless a response without an ID says that there is no record.
+func (l *lookup) checkEmpty(a *event.Answer) error {
 	values := expression.ResponseValues(a.Status, a.Body)
-	if success != nil {
-		if holds, _ := success.Holds(values); !holds { // a condition that cannot be evaluated does not hold
+	if l.success != nil {
+		if holds, _ := l.success.Holds(values); !holds { // a condition that cannot be evaluated does not hold
 			return errors.New("its response does not meet the condition for success")
 		}
+		return nil
 	}
 	response, _ := values["response"].(map[string]any)
+	if listed, _ := response["errors"].([]any); len(listed) > 0 {
+		return errors.New("its response lists errors")
+	}
 	has := func(field string) bool {
 		_, ok := response[field]
 		return ok

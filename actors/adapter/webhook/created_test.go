@@ -81,16 +81,22 @@ func TestOnlyASuccessfulLookupMeansThatThereIsNoRecord(t *testing.T) {
 		settings       map[string]any
 		response, want string
 	}{
-		"no results":             {nil, `{"results":[]}`, created},
-		"an empty response":      {nil, `{}`, created},
-		"a record":               {nil, `{"results":[{"id":4}]}`, "GET PATCH "},
-		"errors":                 {nil, `{"errors":["busy"]}`, failed},
-		"errors with no results": {map[string]any{"success": "response.errors == nil"}, `{"errors":["busy"],"results":[]}`, failed},
-		"its own condition":      {map[string]any{"success": "response.id != nil", "lookup_success": "response.total != nil"}, `{"total":0}`, created},
-		"a list":                 {map[string]any{"lookup": `{"ref": [weddingId]}`}, `{}`, none},
-		"an empty value":         {map[string]any{"lookup": `{"ref": weddingId, "owner": payload.owner}`}, `{}`, none},
-		"no key":                 {map[string]any{"lookup": `{"ref": payload.ref}`, "lookup_method": "POST"}, `{}`, none},
-		"a list in JSON":         {map[string]any{"lookup": `{"ref": [weddingId]}`, "lookup_method": "POST"}, `{}`, "POST POST "},
+		"no results":              {nil, `{"results":[]}`, created},
+		"an empty response":       {nil, `{}`, created},
+		"a record":                {nil, `{"results":[{"id":4}]}`, "GET PATCH "},
+		"errors":                  {nil, `{"errors":["busy"]}`, failed},
+		"errors with no results":  {nil, `{"errors":["busy"],"results":[]}`, failed},
+		"errors with null data":   {map[string]any{"lookup_id": "response.data?.id"}, `{"data":null,"errors":["busy"]}`, failed},
+		"an empty list of errors": {nil, `{"errors":[],"results":[]}`, created},
+		"another field":           {nil, `{"message":"busy"}`, failed},
+		"a condition for writes":  {map[string]any{"success": "response.id != nil"}, `{"results":[]}`, created},
+		"an expected error":       {map[string]any{"lookup_success": `response.errors == ["none"]`}, `{"errors":["none"]}`, created},
+		"an unmet condition":      {map[string]any{"lookup_success": "response.total != nil"}, `{"results":[]}`, failed},
+		"its own condition":       {map[string]any{"success": "response.id != nil", "lookup_success": "response.total != nil"}, `{"total":0}`, created},
+		"a list":                  {map[string]any{"lookup": `{"ref": [weddingId]}`}, `{}`, none},
+		"an empty value":          {map[string]any{"lookup": `{"ref": weddingId, "owner": payload.owner}`}, `{}`, none},
+		"no key":                  {map[string]any{"lookup": `{"ref": payload.ref}`, "lookup_method": "POST"}, `{}`, none},
+		"a list in JSON":          {map[string]any{"lookup": `{"ref": [weddingId]}`, "lookup_method": "POST"}, `{}`, "POST POST "},
 	} {
 		settings := map[string]any{
 			"body": "wedding", "url": "https://x.example/jobs", "record_url": "https://x.example/jobs/{recordId}",
