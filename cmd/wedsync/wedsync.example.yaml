@@ -117,8 +117,8 @@ ws:
   # identity provider (https, or http on loopback). These keys are accepted in addition to tokenKeys.
   publicKeys: []
   jwks: ""
-  # Required iss and aud claims. Empty: any value, which jwks does not allow. The tokens that "wedsync tail" creates
-  # have neither claim.
+  # Required iss and aud claims. Empty: any value, which jwks does not allow. With jwks, they do not apply to
+  # tokenKeys. The tokens that "wedsync tail" creates have neither claim.
   issuer: ""
   audience: ""
   # Another claim that lists channels, for tokens from an identity provider, such as app_metadata.channels.

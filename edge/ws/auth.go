@@ -10,6 +10,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -104,12 +105,6 @@ func newAuthority(cfg Config) (*authority, error) {
 	options := []jwt.ParserOption{
 		jwt.WithValidMethods([]string{algHS256, algRS256, algES256}), jwt.WithTimeFunc(cfg.Now),
 	}
-	if cfg.Issuer != "" {
-		options = append(options, jwt.WithIssuer(cfg.Issuer))
-	}
-	if cfg.Audience != "" {
-		options = append(options, jwt.WithAudience(cfg.Audience))
-	}
 	a := &authority{cfg: &cfg, keys: map[string][]jwt.VerificationKey{}, parser: jwt.NewParser(options...)}
 	a.early = jwt.NewParser(append(options, jwt.WithLeeway(clockSkew))...)
 	var err error
@@ -194,17 +189,31 @@ func (a *authority) read(ctx context.Context, token string, into jwt.Claims, reg
 	}
 	ctx, cancel := context.WithTimeout(ctx, jwksTimeout)
 	defer cancel()
-	_, err := a.parser.ParseWithClaims(token, into, a.keysFor(ctx))
+	parsed, err := a.parser.ParseWithClaims(token, into, a.keysFor(ctx))
 	if errors.Is(err, jwt.ErrTokenNotValidYet) {
-		_, err = a.early.ParseWithClaims(token, into, a.keysFor(ctx))
+		parsed, err = a.early.ParseWithClaims(token, into, a.keysFor(ctx))
 	}
 	if errors.Is(err, jwt.ErrTokenExpired) { // the parser checks expiry only after the signature
 		return errTokenExpired
 	}
 	if err == nil {
-		return a.checkIssued(*registered)
+		return cmp.Or(a.checkParties(parsed.Method, *registered), a.checkIssued(*registered))
 	}
 	return bound.Error(err) // the parser quotes claims before it verifies the signature
+}
+
+// checkParties rejects a token from another issuer or for another audience. With an identity provider, both settings describe its
+// tokens, so they do not apply to those that are signed with a shared secret.
+func (a *authority) checkParties(method jwt.SigningMethod, c jwt.RegisteredClaims) error {
+	switch {
+	case a.remote != nil && method.Alg() == algHS256:
+		return nil
+	case a.cfg.Issuer != "" && c.Issuer != a.cfg.Issuer:
+		return fmt.Errorf("the token's iss claim %.80q is not the issuer that this node requires", c.Issuer)
+	case a.cfg.Audience != "" && !slices.Contains(c.Audience, a.cfg.Audience):
+		return errors.New("the token's aud claim lacks the audience that this node requires")
+	}
+	return nil
 }
 
 // checkIssued rejects a token that would never expire. It also rejects one that is older than Config.MaxTokenAge and has no

@@ -94,7 +94,7 @@ type Config struct {
 	// token's kid selects the key. The set is cached according to Cache-Control, and fetched again when a token
 	// has an unknown kid.
 	JWKS string
-	// Issuer and Audience, if set, must appear in a token's iss and aud claims.
+	// Issuer and Audience, if set, must appear in a token's iss and aud claims. With JWKS, they do not apply to TokenKeys.
 	Issuer, Audience string
 	// ChannelsClaim is the path of a claim that adds to a token's channels claim, such as "app_metadata.channels".
 	// The weddingViewer claim may be beside it.

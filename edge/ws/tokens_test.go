@@ -88,6 +88,35 @@ func TestPublicKeys(t *testing.T) {
 	waitMetric(t, n, 7, "wedsync_ws_connections_closed_total", "code", "3500")
 }
 
+func TestIssuerAndAudienceSpareTheSharedSecretOnlyBesideAProvider(t *testing.T) {
+	t.Parallel()
+	p, private := newProvider(t), ecKey(elliptic.P256())
+	p.offer(jwkOf("k", private))
+	with := startNode(t, openJournal(t), func(c *ws.Config) { c.JWKS, c.Issuer, c.Audience = p.URL, "login", "app" })
+	without := startNode(t, openJournal(t), func(c *ws.Config) { c.Issuer, c.Audience = "login", "app" })
+	for _, test := range []struct {
+		claims   jwt.MapClaims
+		complete bool
+	}{
+		{jwt.MapClaims{"sub": "u", "iss": "login", "aud": "app"}, true},
+		{jwt.MapClaims{"sub": "u"}, false},
+		{jwt.MapClaims{"sub": "u", "iss": "other", "aud": "app"}, false},
+		{jwt.MapClaims{"sub": "u", "iss": "login", "aud": "other"}, false},
+	} {
+		own := sign(t, test.claims, key)
+		dialRaw(t, with.addr).connect(own)
+		for addr, token := range map[string]string{with.addr: signWith(jwt.SigningMethodES256, private, "k", test.claims), without.addr: own} {
+			c := dialRaw(t, addr)
+			if test.complete {
+				c.connect(token)
+				continue
+			}
+			c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, token))
+			c.wantClose(ws.CloseInvalidToken)
+		}
+	}
+}
+
 func TestInvalidPublicKeys(t *testing.T) {
 	t.Parallel()
 	small := must(rsa.GenerateKey(rand.Reader, 1024))

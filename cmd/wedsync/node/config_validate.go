@@ -235,7 +235,7 @@ func (c WSConfig) validate(v *validator) {
 		v.wrong("ws.jwks", c.JWKS, "must be an https URL (or http on loopback), such as https://login.example.com/.well-known/jwks.json")
 	}
 	if c.JWKS != "" && (c.Issuer == "" || c.Audience == "") {
-		v.wrong("ws.jwks", c.JWKS, "requires ws.issuer and ws.audience, because a provider signs other applications' tokens with the same keys; set both to the iss and aud of your tokens")
+		v.wrong("ws.jwks", c.JWKS, "requires ws.issuer and ws.audience, because a provider signs other applications' tokens with the same keys; set both to the iss and aud of your provider's tokens")
 	}
 	for _, o := range c.Origins {
 		u, err := url.Parse(o)
