@@ -163,7 +163,7 @@ func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time
 	if err != nil || body.Data == nil {
 		return nil, fmt.Errorf("the stored body %.40q was not written by this adapter", d.Body)
 	}
-	c.dialect.setWedding(body.Data, w.ID)
+	c.dialect.setWedding(body.Data, w.Key)
 	c.dialect.setFacts(body.Data, w)
 	c.dialect.setStatus(body.Data, w.Status, w.Marked)
 	neverDated := w.Status == record.Planned && !body.Data.Has(c.dialect.words[payload.CeremonyTime])

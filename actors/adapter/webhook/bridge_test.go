@@ -45,6 +45,20 @@ func TestBridgesCarryEveryFactOfTheirFormat(t *testing.T) {
 	}
 }
 
+func TestBridgesIdentifyAWeddingByItsRecordKey(t *testing.T) {
+	t.Parallel()
+	all := []contract.Connection{adaptertest.ConnectWith(t, "shootq", map[string]any{"fields": "all"})}
+	for _, vendor := range []string{"venuemaster", "partyrental", "eventplanning"} {
+		all = append(all, adaptertest.Connected(t, vendor))
+	}
+	for _, conn := range all {
+		for _, key := range []string{"8", "wedding:8"} {
+			w := record.Wedding{ID: "8", Key: key, Status: record.Planned}
+			adaptertest.Has(t, written(t, conn, "timeline.updated", `{"coupleId":"5","ceremonyTime":"2030-01-01"}`, w), `"`+key+`"`)
+		}
+	}
+}
+
 func TestBridgeBodies(t *testing.T) {
 	t.Parallel()
 	const id, moved = `{"coupleId":"c1"}`, `{"coupleId":"c1","ceremonyTime":"2031-06-14","venue":"Hall 7","notes":"No drone"}`
