@@ -23,13 +23,18 @@ import (
 // the secrets are entered again. Signing secrets are never transmitted, so they remain valid.
 
 // Callable is like Connection, for callers that will contact the vendor. It also returns an *adapter.SettingsError
-// if the secrets were entered for a different address.
+// if the secrets were entered for a different address, or if TLS is required and the address does not use it.
 func (e *Entry) Callable() (adapter.Connection, error) {
 	conn, err := e.Connection()
 	if err != nil {
 		return nil, err
 	}
 	var problems []adapter.Problem
+	if e.index.config.RequireTLS {
+		for _, to := range e.Plain() {
+			problems = append(problems, adapter.Problem{Field: "settings", Reason: "point to " + to + ", which does not use TLS; delivery.requireTLS forbids that"})
+		}
+	}
 	called := e.complete(e.Integration)
 	if entered := called.SecretsFor; len(entered) > 0 {
 		secrets, err := e.secrets()

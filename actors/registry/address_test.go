@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // callable returns the error that blocks calls to an integration's vendor, or "" if there is none.
@@ -87,11 +88,16 @@ func TestSecretsStayWithTheirAddress(t *testing.T) {
 	}
 }
 
-func TestPlainAddresses(t *testing.T) {
+func TestPlainAddressesAndRequireTLS(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t, t.TempDir())
 	store, sealer := storeOf(t, j), newSealer(t)
 	today := open(t, store, sealer, zerolog.Nop())
+	strict, err := registry.Open(t.Context(), registry.Config{Store: store, Sealer: sealer, RequireTLS: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(strict.Close)
 	mail := func(host, tls string) string {
 		return `{"host":"` + host + `","tls":"` + tls + `","from":"a@example.com","to":"b@example.com"}`
 	}
@@ -106,7 +112,7 @@ func TestPlainAddresses(t *testing.T) {
 		{"email", strings.Replace(mail("mail.example.com", "starttls"), "{", `{"imap_host":"in.example.com","imap_tls":"none",`, 1), "imap://in.example.com:993"},
 	} {
 		id := string(rune('a' + i))
-		put(t, today, event.Integration{ID: id, Vendor: c.vendor, Settings: json.RawMessage(c.settings)})
+		put(t, today, event.Integration{ID: id, Vendor: c.vendor, Unencrypted: true, Settings: json.RawMessage(c.settings)})
 		if c.vendor == "studiocloud" {
 			if err := today.SetSecrets(t.Context(), id, map[string]event.Secret{"signing": event.SecretOf(secretA)}); err != nil {
 				t.Fatal(err)
@@ -123,6 +129,13 @@ func TestPlainAddresses(t *testing.T) {
 		}
 		if why := callable(t, today, id); why != "" {
 			t.Errorf("%s: %s", c.settings, why)
+		}
+		testkit.Eventually(t, "the other registry to load "+id, func() (*registry.Entry, bool) {
+			loaded, ok := strict.Lookup(id)
+			return loaded, ok && loaded.SecretsRevision == e.SecretsRevision
+		})
+		if why := callable(t, strict, id); (why == "") != (c.plain == "") || c.plain != "" && !strings.Contains(why, "requireTLS") {
+			t.Errorf("%s with RequireTLS: %q", c.settings, why)
 		}
 	}
 }

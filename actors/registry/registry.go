@@ -51,18 +51,20 @@ type Store struct {
 
 // Config configures a Registry. Store and Sealer are required.
 type Config struct {
-	Store   Store
-	Sealer  *Sealer
-	Node    string        // this node's name; if empty, the node neither reports its keys nor re-encrypts or retires secrets
-	Nodes   journal.Nodes // the other nodes; nil if there are none
-	Logger  zerolog.Logger
-	Jobs    *job.Supervisor       // optional; supervises the watches and the upkeep of secrets
-	Clock   *clock.Clock          // nil is the real time
-	Now     func() time.Time      // default Clock.Now
-	Owners  event.OwnerLimits     // see OwnerLimits for defaults
-	Metrics prometheus.Registerer // if nil, metrics are not exported
-	Planner Planner
-	Fixed   Settings // each field that is set takes precedence over the stored one
+	Store  Store
+	Sealer *Sealer
+	Node   string        // this node's name; if empty, the node neither reports its keys nor re-encrypts or retires secrets
+	Nodes  journal.Nodes // the other nodes; nil if there are none
+	Logger zerolog.Logger
+	Jobs   *job.Supervisor  // optional; supervises the watches and the upkeep of secrets
+	Clock  *clock.Clock     // nil is the real time
+	Now    func() time.Time // default Clock.Now
+	// RequireTLS blocks calls to vendors without TLS, except on loopback.
+	RequireTLS bool
+	Owners     event.OwnerLimits     // see OwnerLimits for defaults
+	Metrics    prometheus.Registerer // if nil, metrics are not exported
+	Planner    Planner
+	Fixed      Settings // each field that is set takes precedence over the stored one
 	// Google is the client of the Google calendars that have none of their own.
 	Google adapter.OAuthClient
 	// Upgrade knows which releases the other nodes run. It is nil if there are none.

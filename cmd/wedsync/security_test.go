@@ -216,12 +216,20 @@ mappings:
 	}
 }
 
-// The optional strict settings apply to the admin page and WebSocket clients.
+// The optional strict settings apply to integrations, the admin page and WebSocket clients.
 func TestStricterSettings(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
-	c.API.SessionIdle, c.WS.MaxTokenAge = time.Nanosecond, time.Hour
+	c.API.SessionIdle, c.WS.MaxTokenAge, c.Delivery.RequireTLS = time.Nanosecond, time.Hour, true
 	d := &desk{t: t, node: startNode(t, c)}
+	// The integration is disabled, so nothing calls it. The API still reports why it could not work.
+	d.do("apply", "--yes", "-f", d.manifest(`
+integrations:
+  - {id: plain, vendor: eventplanning, everybody: true, unencrypted: true, disabled: true, settings: {url: "http://plans.example.com/x"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
+`))
+	if out := d.do("integrations", "show", "plain"); !strings.Contains(out, "delivery.requireTLS") {
+		t.Errorf("an integration without TLS is shown as %s", out)
+	}
 	if status, _ := d.asks(http.MethodGet, "/admin/channels", "", "", "", d.signedIn()); status != http.StatusSeeOther {
 		t.Errorf("an idle session: %d", status)
 	}

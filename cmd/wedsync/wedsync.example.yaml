@@ -289,6 +289,9 @@ delivery:
   proxy: ""
   # Hosts that are called without the proxy, such as mail.example.com or 10.1.2.3. A name includes its subdomains.
   proxyBypass: []
+  # Require TLS for all vendors except those on this machine. Deliveries to an http:// URL, or to a mail server
+  # with "tls: none", stay pending until you change the address.
+  requireTLS: false
 
 # Limits for each owner (a supplier, a couple or an agency), so that one owner cannot exhaust what all of them share.
 # Integrations without an owner are exempt. See docs/reference/limits.md.

@@ -213,6 +213,7 @@ type DeliveryConfig struct {
 	MailConnections       int             `koanf:"mailConnections" default:"3" range:"1..1000"`        // SMTP connections per mail account
 	WebhooksPerHour       int             `koanf:"webhooksPerHour" default:"1000" range:"1..10000000"` // incoming webhooks accepted per integration
 	MaxHops               int             `koanf:"maxHops" default:"8" range:"1..100"`                 // times that an event may be forwarded between channels
+	RequireTLS            bool            `koanf:"requireTLS"`                                         // require TLS for all vendors except those on this machine
 	AllowPrivate          []string        `koanf:"allowPrivate"`                                       // private networks (CIDR) that vendor URLs may point to; for development
 
 	Proxy       Credential `koanf:"proxy"`       // URL of the HTTP proxy for all connections to vendors; it may contain a login

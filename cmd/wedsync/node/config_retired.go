@@ -8,10 +8,9 @@ import (
 // retiredSettings has the former switches whose value true is the only behavior, each with the step for those who had it off.
 // It is read-only.
 var retiredSettings = map[string]string{
-	"api.requireOwner":    "give each new system an owner or everybody: true",
-	"delivery.requireTLS": "set unencrypted: true on each new integration that must call a public address without TLS",
-	"weddings.notify":     "every participant is kept up to date, so set notify=false on those who must not be",
-	"weddings.strict":     "declare the event types that change weddings, and add weddingViewer to the tokens that do",
+	"api.requireOwner": "give each new system an owner or everybody: true",
+	"weddings.notify":  "every participant is kept up to date, so set notify=false on those who must not be",
+	"weddings.strict":  "declare the event types that change weddings, and add weddingViewer to the tokens that do",
 }
 
 // checkRetired returns an error unless a retired setting has no value, or is true.

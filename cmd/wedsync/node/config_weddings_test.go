@@ -41,7 +41,7 @@ func TestRetiredSettingsAcceptOnlyTheirRightValue(t *testing.T) {
 	t.Parallel()
 	for key, variable := range map[string]string{
 		"weddings.strict": "WEDSYNC_WEDDINGS_STRICT", "weddings.notify": "WEDSYNC_WEDDINGS_NOTIFY",
-		"api.requireOwner": "WEDSYNC_API_REQUIRE_OWNER", "delivery.requireTLS": "WEDSYNC_DELIVERY_REQUIRE_T_L_S",
+		"api.requireOwner": "WEDSYNC_API_REQUIRE_OWNER",
 	} {
 		for value, accepted := range map[string]bool{"true": true, "false": false, "maybe": false} {
 			_, byFlag := node.ReadConfig("", nil, []node.Flag{{Key: key, Value: value, Name: "--set"}})
