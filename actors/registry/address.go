@@ -59,15 +59,37 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 // Plain returns the vendor addresses that are called without TLS, except loopback addresses.
 func (e *Entry) Plain() []string {
 	called := e.complete(e.Integration)
-	return plainAddresses(&called, func(host string) bool { return !isLoopback(host) })
+	all := addresses(&called)
+	if called.Vendor == "slack" {
+		secrets, _ := e.secrets() // nothing is called if they cannot be read
+		all = append(all, addressIn(secrets.Current(addressSecret)))
+	}
+	return plainAddresses(all, func(host string) bool { return !isLoopback(host) })
+}
+
+// addressSecret is the name of Slack's secret that is itself an address.
+const addressSecret = "webhook_url"
+
+// addressIn returns the scheme and host of a secret URL, or "".
+func addressIn(secret event.Secret) string {
+	u, err := url.Parse(strings.TrimSpace(secret.Reveal()))
+	if err != nil || u.Host == "" {
+		return ""
+	}
+	return u.Scheme + "://" + strings.ToLower(u.Host)
 }
 
 // Exposed returns the public addresses that an integration's own settings call without TLS.
-func Exposed(in *event.Integration) []string { return plainAddresses(in, isPublic) }
+func Exposed(in *event.Integration) []string { return plainAddresses(addresses(in), isPublic) }
+
+// isExposed reports whether a secret is a public address without TLS.
+func isExposed(name string, value event.Secret) bool {
+	return name == addressSecret && len(plainAddresses([]string{addressIn(value)}, isPublic)) > 0
+}
 
 // plainAddresses returns the addresses without TLS on the wanted hosts.
-func plainAddresses(in *event.Integration, wanted func(host string) bool) []string {
-	return collect.Filter(addresses(in), func(to string) bool {
+func plainAddresses(all []string, wanted func(host string) bool) []string {
+	return collect.Filter(all, func(to string) bool {
 		u, err := url.Parse(to)
 		return err == nil && slices.Contains([]string{"http", "smtp", "imap"}, u.Scheme) && wanted(u.Hostname())
 	})

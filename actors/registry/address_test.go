@@ -139,3 +139,35 @@ func TestPlainAddressesAndRequireTLS(t *testing.T) {
 		}
 	}
 }
+
+// Nothing calls the addresses.
+func TestASecretAddressWithoutTLSMustBeAskedFor(t *testing.T) {
+	t.Parallel()
+	r, err := registry.Open(t.Context(), registry.Config{Store: storeOf(t, openJournal(t, t.TempDir())), Sealer: newSealer(t), RequireTLS: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(r.Close)
+	for id, c := range map[string]struct {
+		url                        string
+		unencrypted, stored, calls bool
+	}{
+		"public":    {" HTTP://hooks.example.com/hidden", false, false, false},
+		"asked":     {"http://hooks.example.com/hidden", true, true, false},
+		"private":   {"http://hooks.internal/hidden", false, true, false},
+		"loopback":  {"http://127.0.0.1:9/hidden", false, true, true},
+		"encrypted": {"https://hooks.example.com/hidden", false, true, true},
+	} {
+		if _, err := r.Put(t.Context(), event.Integration{ID: id, Vendor: "slack", Unencrypted: c.unencrypted}); err != nil {
+			t.Fatal(err)
+		}
+		err := r.SetSecrets(t.Context(), id, map[string]event.Secret{"webhook_url": event.SecretOf(c.url)})
+		why := callable(t, r, id)
+		if (err == nil) != c.stored || (why == "") != c.calls {
+			t.Errorf("%s: storing returns %v, and calling %q", id, err, why)
+		}
+		if strings.Contains(why, "hidden") {
+			t.Errorf("%s: the error quotes the secret: %s", id, why)
+		}
+	}
+}

@@ -110,6 +110,8 @@ func setSecrets(in event.Integration, secrets event.Secrets, values map[string]e
 		case v.Reveal() == "":
 			delete(secrets, retiredPrefix+name)
 		case v.Equal(current):
+		case isExposed(name, v) && !in.Unencrypted:
+			return &event.FieldError{Field: secretField + name, Reason: `does not use TLS; use an https:// URL, or set "unencrypted":true on the integration`}
 		case isRetired(secrets, name, v):
 			return &event.FieldError{Field: secretField + name, Reason: "this value has been replaced; remove it from your file, or return to it with \"secrets set --overlap now\""}
 		case known[at].Makeable && current.Reveal() != "": // restoring it during the overlap would retire the new value instead
