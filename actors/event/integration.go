@@ -83,6 +83,8 @@ type Integration struct {
 	Paused   *Pause          `json:"paused,omitempty"`   // nothing is sent; its deliveries stay pending
 	Resumed  time.Time       `json:"resumed,omitzero"`   // when an admin's pause last ended
 	Created  time.Time       `json:"created,omitzero"`   // zero if created by a release that did not record it
+	// HandedOver is when the integration last got another Tenant, who does not see the deliveries from before.
+	HandedOver time.Time `json:"handedOver,omitzero"`
 
 	// SecretsFor lists the addresses that the secrets were entered for. It is set only if the settings have since
 	// changed to other addresses.

@@ -155,7 +155,7 @@ const (
 		`"owner":{"supplierId":"42"},"chargedTo":"agencyId=1","everybody":true,"unencrypted":true,"account":"planner","settings":{"url":"https://example.com"},"channel":"couple:{coupleId}",` +
 		`"limits":{"perSecond":0.5,"burst":2,"perRecipient":"6s","recipientBurst":45,"maxInFlight":3,"webhooksPerHour":4,"timeout":"30s","parkLimit":"24h0m0s","perDay":300,"unpaced":true},` +
 		`"disabled":true,"paused":{"reason":"r","by":"admin:ops","at":"2026-06-20T13:00:00.123456789Z"},"resumed":"2026-06-20T13:00:00.125456789Z","created":"2026-06-20T13:00:00.123456789Z",` +
-		`"secretsFor":["https://old.example.com"],"oldSecretsEnd":"2026-06-20T13:00:00.125456789Z"}`
+		`"handedOver":"2026-06-20T13:00:00.125456789Z","secretsFor":["https://old.example.com"],"oldSecretsEnd":"2026-06-20T13:00:00.125456789Z"}`
 	mappingJSON = `{"v":1,"id":"m1","name":"n","pattern":"supplier:dashboard:{supplierId}","types":["timeline.updated"],` +
 		`"targets":[{"category":"photography-crm"},{"integration":"slack-1","types":["timeline.updated"],"recipients":["#weddings"],"quietHours":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"digest":{"window":"15m0s"},"critical":["wedding.cancelled"]}],"when":"true","fields":{"notes":"1"},"shared":true,"chargedTo":"supplierId=42"}`
 	healthJSON = `{"integration":"slack-1","vendor":"slack","state":"open","reason":"r","lastError":"e",` +
@@ -175,7 +175,7 @@ func TestWireFormat(t *testing.T) {
 		V: 1, ID: "studiocloud-42", Name: "Studio", Vendor: "studiocloud", Category: event.PhotographyCRM,
 		Owner: map[string]string{"supplierId": "42"}, ChargedTo: "agencyId=1", Everybody: true, Unencrypted: true, Account: "planner", Settings: json.RawMessage(`{"url":"https://example.com"}`),
 		Channel: "couple:{coupleId}", Disabled: true, Paused: &event.Pause{Reason: "r", By: "admin:ops", At: accepted}, Resumed: routed, Created: accepted,
-		SecretsFor: []string{"https://old.example.com"}, OldSecretsEnd: routed,
+		HandedOver: routed, SecretsFor: []string{"https://old.example.com"}, OldSecretsEnd: routed,
 		Limits: event.Limits{
 			PerSecond: 0.5, Burst: 2, PerRecipient: event.Duration(6 * time.Second), RecipientBurst: 45, MaxInFlight: 3, WebhooksPerHour: 4,
 			Timeout: event.Duration(30 * time.Second), ParkLimit: event.Duration(24 * time.Hour), PerDay: 300, Unpaced: true,

@@ -92,7 +92,10 @@ func (r *Registry) write(ctx context.Context, in event.Integration) (event.Integ
 	if e, ok := r.Lookup(in.ID); !ok {
 		in.Created = r.config.Now().UTC()
 	} else {
-		in.Created = e.Integration.Created
+		in.Created, in.HandedOver = e.Integration.Created, e.Integration.HandedOver
+		if in.Tenant() != e.Integration.Tenant() {
+			in.HandedOver = r.config.Now().UTC()
+		}
 		if in.Resumed.IsZero() {
 			in.Resumed = e.Integration.Resumed
 		}

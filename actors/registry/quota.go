@@ -169,7 +169,7 @@ func (r *Registry) integrationGrowth(in event.Integration) usage {
 	// limit can still change an address or disable an integration.
 	size := func(in event.Integration) int {
 		in.V, in.Disabled, in.SecretsFor = 0, false, nil
-		in.Created, in.Resumed, in.OldSecretsEnd = time.Time{}, time.Time{}, time.Time{}
+		in.Created, in.HandedOver, in.Resumed, in.OldSecretsEnd = time.Time{}, time.Time{}, time.Time{}, time.Time{}
 		return jsonSize(in)
 	}
 	was := r.secretsOf(in.ID)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -200,6 +201,15 @@ func (a *API) sees(c caller, integration, channel string) bool {
 	return a.reachable(c, integration)
 }
 
+// predatesOwner reports whether the caller is bound to an owner who got an integration only after the time of a delivery.
+func (a *API) predatesOwner(c caller, integration string, at time.Time) bool {
+	if !c.Bound() {
+		return false
+	}
+	e, ok := a.cfg.Integrations.Lookup(integration)
+	return ok && at.Before(e.Integration.HandedOver)
+}
+
 // ownerChecker finds events that belong to a different owner than an integration. [*registry.Registry] implements it.
 type ownerChecker interface {
 	NotFor(ev *event.Event, in *event.Integration, vars map[string]string) string
@@ -212,7 +222,7 @@ var _ ownerChecker = (*registry.Registry)(nil)
 // previous owner's dead letters. Nor does an agency see those of a wedding that has left it.
 func (a *API) seesLetter(c caller, l *event.DeadLetter) bool {
 	d := &l.Delivery
-	if !a.sees(c, d.Integration, d.Channel) {
+	if !a.sees(c, d.Integration, d.Channel) || a.predatesOwner(c, d.Integration, d.RoutedAt) {
 		return false
 	}
 	owners, checks := a.cfg.Integrations.(ownerChecker)

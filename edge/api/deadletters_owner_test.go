@@ -31,3 +31,36 @@ func TestNewOwnerDoesNotSeeEarlierDeadLetters(t *testing.T) {
 	sees("the new owner", false, as(keys["beta"])...)
 	sees("the admin", true)
 }
+
+// The letters' channel and payload name no owner, like those of a wedding's own updates.
+func TestAnOwnerSeesTheDeadLettersSinceSheGotTheIntegration(t *testing.T) {
+	t.Parallel()
+	n, keys, _, _ := populated(t)
+	bury := func(id string) {
+		must(t, n.journal.AddDeadLetter(t.Context(), &event.DeadLetter{
+			V: event.Version, DiedAt: time.Now(),
+			Event:    event.Event{V: event.Version, ID: id, Channel: "invoices", Payload: json.RawMessage(`{}`)},
+			Delivery: event.Delivery{V: event.Version, ID: id, Integration: "alpha-crm", Channel: "invoices", RoutedAt: time.Now(), Body: json.RawMessage(`{}`)},
+		}))
+	}
+	giveTo := func(owner string) {
+		into[integration](t, n.do(t, "PUT", "/api/integrations/alpha-crm", strings.Replace(crm, `"42"`, `"`+owner+`"`, 1)))
+	}
+	sees := func(owner, request, id string, want bool) {
+		t.Helper()
+		method, path, _ := strings.Cut(request, " ")
+		if a := n.do(t, method, path, "", as(keys[owner])...); strings.Contains(a.body, id) != want {
+			t.Errorf("%s gets %s: %d %s", owner, request, a.status, a.body)
+		}
+	}
+	bury("dlv_earlier")
+	giveTo("alpha")
+	sees("alpha", "GET /api/dead-letters/5", "dlv_earlier", true)
+	giveTo("beta")
+	bury("dlv_later")
+	giveTo("beta")
+	sees("beta", "GET /api/dead-letters", "dlv_earlier", false)
+	sees("beta", "GET /api/dead-letters/5", "dlv_earlier", false)
+	sees("beta", "POST /api/dead-letters/5/replay", "there is no dead letter", true)
+	sees("beta", "GET /api/dead-letters/6", "dlv_later", true)
+}

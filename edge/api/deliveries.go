@@ -76,9 +76,9 @@ func (a *API) findDeliveries(ctx context.Context, in *Sought) (*body[page[analyt
 		}
 	}
 	rows, next, err := s.Deliveries(ctx, q)
-	if c.SomeChannels() {
-		rows = slices.DeleteFunc(rows, func(r analytics.DeliveryRow) bool { return !c.Reaches(r.Channel) })
-	}
+	rows = slices.DeleteFunc(rows, func(r analytics.DeliveryRow) bool {
+		return c.SomeChannels() && !c.Reaches(r.Channel) || a.predatesOwner(c, r.Integration, r.RoutedAt)
+	})
 	return listed(rows, next.String()), analyticsFailed(err)
 }
 
@@ -95,16 +95,17 @@ func (a *API) getDelivery(ctx context.Context, in *deliveryInput) (*body[traced]
 		return nil, analyticsFailed(err)
 	}
 	var integration, channel string // all rows of a delivery have the same values
+	var began time.Time
 	switch out.Waiting = a.waitingWithID(ctx, in.ID); {
 	case out.Waiting != nil:
-		integration, channel = out.Waiting.Integration, out.Waiting.Channel
+		integration, channel, began = out.Waiting.Integration, out.Waiting.Channel, out.Waiting.AcceptedAt
 	case len(out.Ends) > 0:
-		integration, channel = out.Ends[0].Integration, out.Ends[0].Channel
+		integration, channel, began = out.Ends[0].Integration, out.Ends[0].Channel, out.Ends[len(out.Ends)-1].RoutedAt
 	case len(out.Attempts) > 0:
-		integration = out.Attempts[0].Integration
+		integration, began = out.Attempts[0].Integration, out.Attempts[0].StartedAt
 	}
 	found := out.Waiting != nil || len(out.Ends) > 0 || len(out.Attempts) > 0 // one to an unreachable supplier has no integration
-	if !found || !a.sees(callerOf(ctx), integration, channel) {
+	if !found || !a.sees(callerOf(ctx), integration, channel) || a.predatesOwner(callerOf(ctx), integration, began) {
 		return nil, problem.New(problem.DeliveryUnknown, "delivery %.80q was not found; it may be too recent to have been recorded", in.ID)
 	}
 	if out.Receipts, err = s.Receipts(ctx, in.ID); err != nil {

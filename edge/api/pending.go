@@ -65,6 +65,10 @@ func (a *API) routeWaiting(r router) {
 		details("The deliveries behind it are then sent. The dead letter has the reason given_up, and can be replayed."))
 }
 
+func (a *API) seesPending(c caller, p *incidents.Pending) bool {
+	return a.sees(c, p.Integration, p.Channel) && !a.predatesOwner(c, p.Integration, p.AcceptedAt)
+}
+
 func (a *API) giveUp(ctx context.Context, in *deliveryInput) (_ *struct{}, err error) {
 	var owner map[string]string
 	defer func() { a.audit(ctx, owner, "delivery.give_up", in.ID, "", err) }()
@@ -73,7 +77,7 @@ func (a *API) giveUp(ctx context.Context, in *deliveryInput) (_ *struct{}, err e
 		return nil, err
 	}
 	at := slices.IndexFunc(all, func(p incidents.Pending) bool { return p.ID == in.ID })
-	if at < 0 || !a.sees(callerOf(ctx), all[at].Integration, all[at].Channel) {
+	if at < 0 || !a.seesPending(callerOf(ctx), &all[at]) {
 		return nil, problem.New(problem.DeliveryUnknown, "delivery %.80q is not among the pending deliveries; it may have finished, or be only seconds old", in.ID)
 	}
 	integration := all[at].Integration
@@ -101,7 +105,7 @@ func (a *API) findWaiting(ctx context.Context, in *WaitingSought) (*body[page[wa
 		p := &all[i]
 		d := newWaitingDelivery(p)
 		tooNew := !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until)
-		if !d.isAfter(span.After) || !a.sees(c, d.Integration, d.Channel) {
+		if !d.isAfter(span.After) || !a.seesPending(c, p) {
 			continue
 		}
 		if d.AcceptedAt.Before(span.Since) || tooNew {
