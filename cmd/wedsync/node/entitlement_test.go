@@ -46,6 +46,7 @@ func TestADeletedWeddingHasNotLeftItsAgency(t *testing.T) {
 			product.call("PUT /api/weddings/r2/agency", `{"agency":"rose"}`)
 			own := product.ownedLedger("own", pattern, event.AgencyOwner("rose"))
 			own.setOpen()
+			product.call("PUT /api/mappings/own", `{"pattern":%q,"types":["note.added","wedding.cancelled"],"targets":[{"integration":"own"}]}`, pattern)
 			product.call("POST /api/integrations/own/pause", `{"reason":"check"}`)
 			product.emit("couple:updates:r1", "note.added", 0, `"receipt":"leaves"`)
 			product.emit("couple:updates:r2", "wedding.cancelled", 0, `"coupleId":"r2","receipt":"cancelled"`)
