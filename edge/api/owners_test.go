@@ -562,6 +562,8 @@ func TestResourcesCreatedByBoundKeys(t *testing.T) {
 		{"PUT", "/api/mappings/" + m.ID, `{"pattern":"supplier:dashboard:beta","targets":[{"integration":"alpha-crm"}]}`, problem.MappingInvalid, "no integration"},
 		{"PUT", "/api/mappings/" + m.ID, `{"pattern":"supplier:dashboard:beta","targets":[{"integration":"gamma-crm"}]}`, problem.MappingInvalid, "no integration"},
 		{"POST", "/api/mappings", `{"id":"x","pattern":"supplier:dashboard:beta","targets":[{"integration":"beta-crm"}]}`, problem.FieldInvalid, "id"},
+		{"PUT", "/api/integrations/mine", putBody, problem.IntegrationUnknown, "mine"}, // pruning spares only generated IDs
+		{"PUT", "/api/mappings/mine", `{"pattern":"supplier:dashboard:beta","targets":[{"integration":"beta-crm"}]}`, problem.MappingUnknown, "mine"},
 		{"GET", "/api/mappings/everybodys", "", problem.MappingUnknown, "everybodys"},
 	} {
 		if a := n.do(t, c.method, c.path, c.body, beta...); a.code(t) != c.code || !strings.Contains(a.body, c.says) {
