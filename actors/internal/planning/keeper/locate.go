@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -160,11 +159,8 @@ func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
 			return err
 		}
 	}
-	mayCollide := event.ParseWeddingName(k.id).Kind != event.BareID || k.id != strings.ToLower(k.id)
-	if mayCollide { // with a wedding that has only just been stored
-		if err := k.Index.Await(ctx); err != nil {
-			return err
-		}
+	if err := k.Index.Await(ctx); err != nil { // a wedding that has only just been stored may have taken the record key
+		return err
 	}
 	k.w.V, k.w.Changed = event.Version, k.Now().UTC()
 	k.w.Recovery.Restores = len(k.knownGaps())

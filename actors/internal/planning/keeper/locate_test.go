@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper/keepertest"
 	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
@@ -41,12 +42,9 @@ func wrongEntries(t *testing.T, s *keeper.Service, numbers ...int) (wrong []stri
 	return wrong
 }
 
-// Each seed numbers three weddings and their couples from the same three numbers. No wedding has an actor, so nothing
-// but compare-and-swap orders the events.
-func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
-	t.Parallel()
-	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	s, ctx := keepertest.ServiceWithOneWedding(t, &now, ""), t.Context()
+func serviceWithoutActors(t *testing.T, now *time.Time) *keeper.Service {
+	t.Helper()
+	s := keepertest.ServiceWithOneWedding(t, now, "")
 	s.Log, s.Suppressions = zerolog.New(t.Output()), suppression.NewList(s.Common)
 	s.Unapplied = prometheus.NewCounter(prometheus.CounterOpts{Name: "unapplied"})
 	s.Ask = func(context.Context, string, keeper.Request) (keeper.Result, error) {
@@ -54,6 +52,15 @@ func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 	}
 	s.Erased = func(*event.Delivery) bool { return false }
 	s.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
+	return s
+}
+
+// Each seed numbers three weddings and their couples from the same three numbers. No wedding has an actor, so nothing
+// but compare-and-swap orders the events.
+func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	s, ctx := serviceWithoutActors(t, &now), t.Context()
 	for seed := range *rounds {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		var payloads []string
@@ -90,6 +97,30 @@ func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 			v := w.View(nil)
 			if got := fmt.Sprintf("%s %v %s %s %s", v.WeddingID, v.CoupleIDs, v.Couple, v.Place, v.Facts["guestCount"].Value); got != want {
 				t.Errorf("seed %d: %s is %s, want %s; the events were %s", seed, name, got, want, payloads)
+			}
+		}
+	}
+}
+
+func TestWeddingsCreatedInQuickSuccessionGetTheirOwnRecordKeys(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	s := serviceWithoutActors(t, &now)
+	for i := range 50 {
+		upper, lower := fmt.Sprint("K", i), fmt.Sprint("k", i)
+		for _, id := range []string{upper, lower} {
+			p := team.Participant{ID: "harp", Owner: map[string]string{"supplierId": "harp"}}
+			if err := s.Command(t.Context(), id, &keeper.SetParticipant{Participant: p}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for id, want := range map[string]string{upper: upper, lower: "wedding:" + lower} {
+			w, err := s.Get(t.Context(), id)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := w.Entry().RecordKey(); got != want {
+				t.Errorf("%s has the record key %q, want %q", id, got, want)
 			}
 		}
 	}
