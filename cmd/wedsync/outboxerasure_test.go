@@ -137,6 +137,25 @@ func TestOutboxBacklogBringsNothingBack(t *testing.T) {
 	})
 }
 
+func TestOutboxDropsAnErasedCouplesRowsOnAnyChannel(t *testing.T) {
+	t.Parallel()
+	p := startMirroredProduct(t, postgresTime)
+	p.send("", "POST", "/api/channels/couple:updates:c1/publish", `{"type":"timeline.updated","payload":{"venue":"Barn"}}`)
+	p.send("", "POST", "/api/channels/couple:updates:c2/publish", `{"type":"timeline.updated","payload":{"venue":"Mill"}}`)
+	published := map[string]bool{"couple:c1:chat": false, "couple:c1:updates:timeline": false, "couple:c2:c1": true, "couple:c3:chat": true}
+	p.db.exec(pauseReader)
+	for channel := range published {
+		p.db.exec(fmt.Sprintf(`INSERT INTO wedsync.outbox (event) VALUES ('{"channels": [%q], "type": "note.added", "payload": {}}')`, channel))
+	}
+	p.erase("weddings/c1", `{}`)
+	p.apply(resumeReader)
+	for channel, want := range published {
+		if history := p.get("channels/" + channel + "/history"); strings.Contains(history, "note.added") != want {
+			t.Errorf("%s has the row: %v, want %v", channel, !want, want)
+		}
+	}
+}
+
 func TestOutboxGuardTakesNoInvalidItemForAReplacement(t *testing.T) {
 	t.Parallel()
 	const replace = `DELETE FROM items WHERE supplier_id <= 3; INSERT INTO items SELECT 'w' || id, 2, %s FROM suppliers WHERE id <= 3`

@@ -19,19 +19,38 @@ func (r *Reader) tombstones(ctx context.Context) (actors.Tombstones, error) {
 }
 
 // isErased reports whether any of some erasures would have removed an event from the log.
-func isErased(b ingest.Broadcast, erased actors.Tombstones) bool {
+func (r *Reader) isErased(b ingest.Broadcast, erased actors.Tombstones) bool {
 	if len(erased) == 0 {
 		return false
 	}
 	agency := event.AgencyIn(b.WeddingID)
 	for _, channel := range b.Channels {
 		ev := &event.Event{Channel: channel, WeddingID: b.WeddingID, Payload: b.Payload}
-		if slices.ContainsFunc(ev.WeddingNames(nil), func(name event.WeddingName) bool { return !erased.ErasedAt(name).IsZero() }) {
+		if r.namesErased(ev, erased) {
 			return true
 		}
 		agency = cmp.Or(agency, event.AgencyIn(channel))
 	}
 	return erased.Mention(agency, b.Payload)
+}
+
+// namesErased reports whether an event names an erased wedding. Either of its channel's [event.CoupleSegments] counts, unless the
+// other is the ID of a wedding that the event names or that is stored.
+func (r *Reader) namesErased(ev *event.Event, erased actors.Tombstones) bool {
+	gone := func(name event.WeddingName) bool { return !erased.ErasedAt(name).IsZero() }
+	names, found := ev.WeddingNames(nil), false
+	if slices.ContainsFunc(names, gone) {
+		return true
+	}
+	for _, id := range event.CoupleSegments(ev.Channel) {
+		switch name := (event.WeddingName{Kind: event.KindOfChannel(ev.Channel), ID: id}); {
+		case gone(name):
+			found = true
+		case slices.Contains(names, name), r.cfg.Weddings.Lookup(name.String()) != nil:
+			return false
+		}
+	}
+	return found
 }
 
 // lastErasure returns when the wedding with a key, or the one that a change's rows give that key, was last erased.

@@ -32,7 +32,7 @@ func (r *Reader) publish(ctx context.Context, rows []row) (done results, err err
 		switch {
 		case err != nil:
 			done.setAside(row, err, wait{})
-		case len(b.Channels) == 0, isErased(b, erased.Since(row.inserted)):
+		case len(b.Channels) == 0, r.isErased(b, erased.Since(row.inserted)):
 			done.published.add(row)
 		default:
 			b.Waited = time.Since(row.inserted)
