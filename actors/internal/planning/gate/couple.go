@@ -30,7 +30,8 @@ func (g *Gate) chooseWedding(ev *event.Event, st *facts.Statement) (_ *facts.Sta
 	}
 	var payload wedding.Payload
 	_ = event.Decode(ev.Payload, &payload) // an accepted payload is an object
-	meant := g.identified(all, cluesIn(ev.Type, payload, st))
+	dates, places := cluesIn(ev.Type, payload)
+	meant := narrow(all, g.current(narrow(all, all, dates)), places)
 	if len(meant) != 1 && st.IsEmpty() {
 		return st, ""
 	}
@@ -50,7 +51,8 @@ func (g *Gate) chooseWedding(ev *event.Event, st *facts.Statement) (_ *facts.Sta
 type clue func(*wedding.Entry) bool
 
 // cluesIn returns the clues in an update. The new date of a wedding that moves is none.
-func cluesIn(eventType string, payload wedding.Payload, st *facts.Statement) (clues []clue) {
+// A venue may be new too, so only that of a cancellation counts.
+func cluesIn(eventType string, payload wedding.Payload) (dates, places []clue) {
 	text := func(field string) (value string) {
 		_ = event.Decode(payload[field], &value) // anything but a text says nothing
 		return value
@@ -60,27 +62,31 @@ func cluesIn(eventType string, payload wedding.Payload, st *facts.Statement) (cl
 		start = cmp.Or(text("ceremonyTime"), text("weddingDate"))
 	}
 	if moment, invalid := event.ReadMoment(start); invalid == nil {
-		clues = append(clues,
+		dates = append(dates,
 			func(e *wedding.Entry) bool { return e.Day() == facts.DateOf(moment.Text) },
 			func(e *wedding.Entry) bool { return facts.ParseMoment(e.Start).Equal(moment.Time) })
 	}
-	if place := cmp.Or(st.Values()[facts.Place], text("venue")); place != "" {
-		clues = append(clues, func(e *wedding.Entry) bool { return e.Place == facts.Hash(place) })
+	if place := text("venue"); place != "" && facts.IsCancellation(eventType) {
+		places = append(places, func(e *wedding.Entry) bool { return e.Place == facts.Hash(place) })
 	}
-	return clues
+	return dates, places
 }
 
-// identified returns the weddings that agree with every clue that fits any of them. Of several, those that are over drop out.
-func (g *Gate) identified(all []*wedding.Entry, clues []clue) []*wedding.Entry {
-	left := all
+// narrow returns the weddings in left that agree with the clues. It ignores a clue that fits no wedding in all.
+func narrow(all, left []*wedding.Entry, clues []clue) []*wedding.Entry {
 	for _, fits := range clues {
 		if slices.ContainsFunc(all, fits) {
 			left = collect.Filter(left, fits)
 		}
 	}
-	if len(left) > 1 {
-		now := g.Weddings.Now()
-		left = collect.Filter(left, func(e *wedding.Entry) bool { return e.OnOrAfter(now) })
-	}
 	return left
+}
+
+// current returns the weddings that are neither over nor cancelled, or all of them if there is none.
+func (g *Gate) current(all []*wedding.Entry) []*wedding.Entry {
+	now := g.Weddings.Now()
+	if left := collect.Filter(all, func(e *wedding.Entry) bool { return e.OnOrAfter(now) && !e.Cancelled }); len(left) > 0 {
+		return left
+	}
+	return all
 }
