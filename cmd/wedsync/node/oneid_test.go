@@ -112,6 +112,30 @@ func TestAnUpdateChangesOnlyTheCouplesWeddingThatItIdentifies(t *testing.T) {
 	want("planned "+a.day(60), "cancelled "+a.day(22))
 }
 
+func TestANewVenueIdentifiesNoWedding(t *testing.T) {
+	t.Parallel()
+	a := openTwoWeddings(t)
+	a.step("PATCH civil", `{"place":"Barn"}`)
+	a.step("PATCH party", `{"place":"Pier"}`)
+	a.wantError("does not say which wedding", "POST /api/channels/couple:updates:c1/publish", `{"type":"timeline.updated","payload":{"venue":"Barn"}}`)
+
+	a.step("PATCH civil", `{"start":%q,"past":true}`, a.day(-20))
+	a.emit("couple:updates:c1", "timeline.updated", 0, `"venue":"Barn"`)
+	a.wantPlaces(map[string]string{"party": "Barn", "civil": "Barn"})
+
+	a.emit("couple:updates:c1", "wedding.cancelled", 0, `"coupleId":"c1"`)
+	a.planForCouple("again", 70)
+	a.emit("couple:updates:c1", "timeline.updated", 0, `"venue":"Mill"`)
+	a.emit("couple:updates:c1", "timeline.updated", 0, `"venue":"Chapel","ceremonyTime":%q`, a.day(-20))
+	a.wantPlaces(map[string]string{"again": "Mill", "party": "Barn", "civil": "Chapel"})
+
+	a.planForCouple("brunch", 71)
+	a.emit("couple:updates:c1", "wedding.cancelled", 0, `"coupleId":"c1","venue":"Mill"`)
+	if got := a.get("weddings/again").Status + " " + a.get("weddings/brunch").Status; got != "cancelled planned" {
+		t.Errorf("the weddings at the Mill and elsewhere are %s", got)
+	}
+}
+
 // connectUpserts gives the supplier pia a system that ignores the case of its keys. The result returns its records.
 func (a agency) connectUpserts() func() map[string]string {
 	a.t.Helper()
@@ -182,7 +206,7 @@ func TestAParticipantNeverTakesOverAnotherPerson(t *testing.T) {
 	a.step("PUT w1/participants/band", `{"name":"The Larks"}`)
 	const advice = "use another id"
 	for _, body := range []string{
-		`{"name":"Iris","email":"iris@flowers.test"}`, `{"email":"iris@flowers.test"}`, `{"name":"Florist","mobile":"+491715550123"}`,
+		`{"name":"Iris","email":"iris@flowers.test"}`, `{"email":"iris@flowers.test"}`, `{"name":"Florist","mobile":"+491715550123"}`, `{"name":"Bloom"}`,
 	} {
 		a.wantStatus(http.StatusUnprocessableEntity, advice, "PUT /api/weddings/w2/participants/florist", body)
 	}
@@ -198,12 +222,26 @@ func TestAParticipantNeverTakesOverAnotherPerson(t *testing.T) {
 	a.step("PUT w2/participants/florist", `{"name":"Rosa's Flowers","email":"Rosa@flowers.test","mobile":"+491715550124"}`)
 	a.awaitMail("rosa@flowers.test", "Ida")
 	a.wantStatus(http.StatusUnprocessableEntity, advice, "PUT /api/weddings/w2/participants/florist", `{"name":"Iris","email":"iris@flowers.test"}`)
-	a.step("PUT w2/participants/florist", `{"email":"rosa@blooms.test"}`)
+	a.step("PUT w2/participants/florist", `{"name":"Rosa","email":"rosa@blooms.test"}`)
 	a.awaitMail("rosa@blooms.test", "Noor")
 	a.step("PATCH w3", `{"couple":"Oda & Remi","start":%q}`, a.day(95))
+	a.step("PUT w3/participants/florist", `{}`)
+	a.wantStatus(http.StatusUnprocessableEntity, advice, "PUT /api/weddings/w3/participants/florist", `{"email":"iris@flowers.test"}`)
 	a.step("PUT w3/participants/florist", `{"name":"rosa","email":"rosa@petals.test"}`)
 	a.awaitMail("rosa@petals.test", "Oda")
 	if mails := a.mailsTo("iris@flowers.test"); len(mails) > 0 {
 		t.Errorf("the other florist got %q", mails)
 	}
+}
+
+func TestASupplierOfOneWeddingCanBeCorrected(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	a.step("PUT w1/participants/florist", `{"name":"Rsoa","email":"rsoa@flowers.test"}`)
+	a.step("PUT w1/participants/florist", `{"email":"rosa@flowers.test"}`)
+	a.step("PUT w1/participants/florist", `{"name":"Rosa"}`)
+	a.awaitMail("rosa@flowers.test", "Noor")
+	a.step("PATCH w2", `{"couple":"Ida & Ben","start":%q}`, a.day(90))
+	a.step("PUT w2/participants/florist", `{"name":"rosa"}`)
+	a.awaitMail("rosa@flowers.test", "Ida")
 }

@@ -25,8 +25,8 @@ var errShared = refusef("this supplier may also work for other agencies, so only
 // reachable at email and mobile, which may be empty.
 //
 // Each replaces the contact's first address of its kind, unless the owner has verified that one or an admin manages
-// it. An address that repeats the last one given here does not undo a correction. New addresses are refused if they seem to be
-// another person's.
+// it. An address that repeats the last one given here does not undo a correction. A name or new addresses are refused if they
+// seem to be another person's.
 func (s *Service) Join(ctx context.Context, by Editor, id string, p team.Participant, email, mobile string) error {
 	if email != "" || mobile != "" { // joinAt may have been interrupted after turning it off
 		p.Notify = cmp.Or(p.Notify, new(true))
@@ -38,16 +38,19 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p team.Partici
 				return errShared
 			}
 		}
-		email, mobile = "", ""
-	}
-	if email == "" && mobile == "" {
 		return s.weddings.SetParticipant(ctx, id, p)
 	}
 	at, err := weddings.Locate(ctx, s.weddings, id)
 	if err != nil {
 		return err
 	}
-	return s.joinAt(ctx, by, at, p, givenAddresses{email, mobile})
+	if email != "" || mobile != "" {
+		return s.joinAt(ctx, by, at, p, givenAddresses{email, mobile})
+	}
+	if err := s.checkSameName(ctx, at.Wedding(), &p); err != nil {
+		return err
+	}
+	return at.SetParticipant(ctx, p)
 }
 
 // givenAddresses are those that came with a participant.

@@ -29,21 +29,51 @@ func (tx *transaction) checkSamePerson(ctx context.Context, w *wedding.Wedding, 
 	if err != nil {
 		return err
 	}
-	newcomer := w.ParticipantOf(p.Owner) == nil
-	if other == nil && !newcomer { // she is replaced or corrected at her only wedding
+	if other == nil && w.ParticipantOf(p.Owner) != nil { // she is replaced or corrected at her only wedding
 		return nil
 	}
-	names := []string{cmp.Or(tx.before, &registry.Contact{}).Name, cmp.Or(other, &team.Participant{}).Name}
-	names = slices.DeleteFunc(names, func(name string) bool { return !isName(name, p) })
-	stranger := newcomer && other != nil && len(methods) > 0
+	names := namesOf(p, tx.before, other)
+	stranger := other != nil && len(methods) > 0
 	if len(names) > 0 && isName(p.Name, p) {
-		stranger = !slices.Contains(collect.Map(names, wedding.Fold), wedding.Fold(p.Name))
+		stranger = !hasName(names, p)
 	}
 	if !stranger {
 		return nil
 	}
-	return refusef("%s is already %q, who does not have this address; an id means the same supplier at every wedding, so use another id "+
-		"for another supplier, or change her contact first", p.Owner, append(names, p.ID)[0])
+	return refusef("%s is already %q, who does not have this address; "+takenAdvice, p.Owner, append(names, p.ID)[0])
+}
+
+const takenAdvice = "an id means the same supplier at every wedding, so use another id for another supplier, or change her contact first"
+
+// checkSameName refuses a new participant who comes without an address, if her ID has another name at another wedding. Otherwise
+// that person would get this wedding's details.
+func (s *Service) checkSameName(ctx context.Context, w *wedding.Wedding, p *team.Participant) error {
+	if !isName(p.Name, p) || w.ParticipantOf(p.Owner) != nil {
+		return nil
+	}
+	contact := s.registry.Contact(registry.ContactID(p.Owner))
+	if hasName(namesOf(p, contact, nil), p) || len(s.weddings.Directory().Methods(w, p)) == 0 {
+		return nil
+	}
+	other, err := s.atOtherWedding(ctx, w, p.Owner)
+	if other == nil || err != nil {
+		return err
+	}
+	if names := namesOf(p, contact, other); len(names) > 0 && !hasName(names, p) {
+		return refusef("%s is already %q, not %q; "+takenAdvice, p.Owner, names[0], p.Name)
+	}
+	return nil
+}
+
+// namesOf returns a participant's names in her contact and at another wedding, each of which may be nil.
+func namesOf(p *team.Participant, contact *registry.Contact, other *team.Participant) []string {
+	names := []string{cmp.Or(contact, &registry.Contact{}).Name, cmp.Or(other, &team.Participant{}).Name}
+	return slices.DeleteFunc(names, func(name string) bool { return !isName(name, p) })
+}
+
+// hasName reports whether a participant has one of the names, in any spelling.
+func hasName(names []string, p *team.Participant) bool {
+	return slices.Contains(collect.Map(names, wedding.Fold), wedding.Fold(p.Name))
 }
 
 // hasBeenGiven reports whether an address that came with the participant before is the same as another.
