@@ -7,6 +7,7 @@ import (
 
 // OwnedBy reports whether the pattern covers the own channel of the wedding or the couple with the given name. A wildcard
 // stands for the ID only in couple:updates:* and in patterns without any other word. An empty ID asks whether the pattern covers every couple.
+// A pattern that spells out two [OwnerSegments], such as couple:9:42, is the own channel of neither.
 func (p Pattern) OwnedBy(name WeddingName) bool {
 	if len(p.segments) == 0 {
 		return false
@@ -15,7 +16,8 @@ func (p Pattern) OwnedBy(name WeddingName) bool {
 	if first.kind == literal && first.text != string(CoupleID) && first.text != string(WeddingID) {
 		return false
 	}
-	if slices.Contains(OwnerSegments(strings.Split(p.text, ":")), name.ID) {
+	ids := slices.DeleteFunc(OwnerSegments(strings.Split(p.text, ":")), func(id string) bool { return !ValidSegment(id) })
+	if slices.Equal(slices.Compact(ids), []string{name.ID}) {
 		kindFits := first.kind != literal || name.Kind == BareID || first.text == string(name.Kind)
 		return kindFits || !name.IsNumber()
 	}

@@ -7,20 +7,21 @@ import (
 )
 
 // OwnerSegments returns the segments of a channel or a pattern that can hold the ID of its owner, whose kind is the first
-// segment. The ID follows "updates" or "dashboard". In a name without those words, it is the second or the third segment, because
-// couple:miller:chat and couple:chat:miller look alike. The result is a part of segments.
+// segment. If the second is "updates" or "dashboard", the ID is the third. Otherwise it is the second, or the one after that word,
+// because couple:miller:updates:timeline and couple:v2:updates:miller look alike. In a name without those words, it is the second
+// or the third. The result may be a part of segments.
 func OwnerSegments(segments []string) []string {
 	rest := segments[min(1, len(segments)):]
-	for i, s := range rest {
-		if s != "updates" && s != "dashboard" {
-			continue
-		}
-		if i+1 < len(rest) {
-			return rest[i+1 : i+2]
-		}
-		rest = rest[:i]
+	switch at := slices.IndexFunc(rest, func(s string) bool { return s == "updates" || s == "dashboard" }); {
+	case at < 0:
+		return rest[:min(2, len(rest))]
+	case at == len(rest)-1:
+		return rest[:min(2, at)]
+	case at == 0:
+		return rest[1:2]
+	default:
+		return []string{rest[0], rest[at+1]}
 	}
-	return rest[:min(2, len(rest))]
 }
 
 // coupleField matches the names of the fields that hold a couple's ID, and the first segment of a couple's channel.

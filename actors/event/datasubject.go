@@ -45,7 +45,7 @@ const (
 	anySegment = `(?:[*]|[A-Za-z0-9_-]+(?:[.]+[A-Za-z0-9_-]+)*)`
 	anyID      = `(` + anySegment + `)`
 	inOwner    = `_?[Ii][Dd]=` + anyID
-	afterWord  = `(?::` + anySegment + `)*?:(?:updates|dashboard):` + anyID
+	afterWord  = `(?::` + anyID + `(?::` + anySegment + `)*?)??:(?:updates|dashboard):` + anyID
 	afterKind  = `:` + anyID + `(?::` + anyID + `)?`
 	labeledID  = `(?:^|[^A-Za-z0-9_.-])(?:` + anyKind + `)s?(?:` + inOwner + `|` + afterWord + `|` + afterKind + `)`
 	blank      = ` ` // matches nothing, because IDs contain no spaces

@@ -30,10 +30,17 @@ func (r *Registry) belongsTo(couple *event.DataSubject, ev *event.Event) bool {
 		return true
 	}
 	settled := vars != nil || slices.ContainsFunc(names, func(n event.WeddingName) bool { return event.MayName(ev.Channel, n) })
-	if !settled && couple.In(ev.Channel) {
+	if !settled && couple.In(ev.Channel) && !r.mayBeOthers(couple, ev.Channel) {
 		return true
 	}
 	return len(names) == 0 && couple.InJSON(ev.Payload)
+}
+
+// mayBeOthers reports whether one of a channel's [event.CoupleSegments] is the ID of another couple's stored wedding.
+func (r *Registry) mayBeOthers(couple *event.DataSubject, channel string) bool {
+	return slices.ContainsFunc(event.CoupleSegments(channel), func(id string) bool {
+		return id != couple.Name && r.hasWedding(event.KindOfChannel(channel), id)
+	})
 }
 
 // allNames returns the names of an event's wedding, and those of its channel's wedding, which may be another.

@@ -17,6 +17,7 @@ import (
 //
 //   - In its channel. The owner is the segment that a mapping for that channel captures as {supplierId}. If no
 //     mapping captures it and the channel starts with "supplier", the owner is one of its [event.OwnerSegments].
+//     If both are known suppliers, the channel reaches only the integration that a mapping names along with its owner's ID.
 //     Failing that, the owner is the segment at the position of {supplierId} in the integration's own channel
 //     template. A channel that a mapping declares as shared names no owner.
 //   - In its payload, in the field supplierId. A couple can also be named by the event's weddingId.
@@ -71,7 +72,7 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 		if len(named) == 0 {
 			named = ownerAtTemplatePosition(in.Channel, channel, name)
 		}
-		if len(named) == 0 || slices.Contains(named, own) {
+		if len(named) == 0 || slices.Contains(named, own) && !r.contested(in, name, segments, named) {
 			continue
 		}
 		if other := name + " " + strings.Join(named, " or "); of == "" || other < of {
@@ -82,6 +83,37 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 		return ""
 	}
 	return of
+}
+
+// contested reports whether another known owner is among the values that a channel may have for a variable of an integration's
+// owner. A mapping to that integration settles the matter if it spells out the owner's ID.
+func (r *Registry) contested(in *event.Integration, name string, segments, values []string) bool {
+	own := in.Owner[name]
+	if !slices.ContainsFunc(values, func(id string) bool { return id != own && r.knows(name, id) }) {
+		return false
+	}
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return !slices.ContainsFunc(r.index.match(segments, everyType, nil), func(route *route) bool {
+		direct := slices.ContainsFunc(route.mapping.Targets, func(t event.Target) bool { return t.Integration == in.ID })
+		return direct && slices.Contains(route.segments(), own)
+	})
+}
+
+// knows reports whether an owner has an integration or a stored wedding.
+func (r *Registry) knows(name, id string) bool {
+	if event.IsCoupleVar(name) && r.hasWedding(event.KindOfChannel(name), id) {
+		return true
+	}
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.index.owns(name, id)
+}
+
+// hasWedding reports whether a stored wedding has an ID of the given kind.
+func (r *Registry) hasWedding(kind event.IDKind, id string) bool {
+	weddings := r.weddings.Load()
+	return weddings != nil && (*weddings).Has(event.WeddingName{Kind: kind, ID: id})
 }
 
 // ownerAtTemplatePosition returns the segment of channel at the position of the variable name in the template own.
@@ -170,11 +202,8 @@ func (x *index) supplierAmong(name string, ids []string) string {
 
 // storedWeddingOn returns the variable for the one of a channel's [event.CoupleSegments] that names a stored wedding, or nil.
 func (r *Registry) storedWeddingOn(channel string) map[string]string {
-	weddings, kind := r.weddings.Load(), event.KindOfChannel(channel)
-	if weddings == nil {
-		return nil
-	}
-	id := only(event.CoupleSegments(channel), func(id string) bool { return (*weddings).Has(event.WeddingName{Kind: kind, ID: id}) })
+	kind := event.KindOfChannel(channel)
+	id := only(event.CoupleSegments(channel), func(id string) bool { return r.hasWedding(kind, id) })
 	if id == "" {
 		return nil
 	}

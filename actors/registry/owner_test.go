@@ -35,6 +35,8 @@ func TestEventOwnership(t *testing.T) {
 		{"supplier:dashboard:tom", `{}`, supplier, "", "supplierId tom"},
 		{"supplier:dashboard:tom:rosa", `{}`, supplier, "", "supplierId tom"},
 		{"supplier:v2:dashboard:rosa", `{}`, supplier, "", ""},
+		{"supplier:rosa:dashboard:invoices", `{}`, supplier, "", ""},
+		{"supplier:tom:dashboard:invoices", `{}`, supplier, "", "supplierId tom or invoices"},
 		{"suppliers:tom:news", `{}`, supplier, "", "supplierId tom or news"},
 		{"supplier:news:everybody", `{}`, supplier, "", ""}, // it is shared
 		{"supplier:news:everybody", `{"supplierId":"tom"}`, supplier, "", "supplierId tom"},

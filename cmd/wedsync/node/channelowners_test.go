@@ -12,8 +12,11 @@ func TestAnUpdateFindsItsWeddingByPosition(t *testing.T) {
 	const update = `{"type":"timeline.updated","payload":{"venue":"Pier"}}`
 	a := openAgency(t)
 	a.emit("couple:updates:miller", "timeline.updated", 0, `"venue":"Barn"`)
+	a.emit("couple:v2:updates:c3", "timeline.updated", 0, `"coupleId":"c3","venue":"Loft"`)
 	a.emit("couple:v2:updates:c3", "timeline.updated", 0, `"venue":"Mill"`)
-	a.wantPlaces(map[string]string{"miller": "Barn", "c3": "Mill", "v2": ""})
+	a.emit("couple:miller:updates:timeline", "timeline.updated", 0, `"venue":"Fort"`)
+	a.wantError("may be smith or timeline", "POST /api/channels/couple:smith:updates:timeline/publish", update)
+	a.wantPlaces(map[string]string{"miller": "Fort", "c3": "Mill", "v2": "", "timeline": ""})
 
 	a.emit("couple:miller:chat", "timeline.updated", 0, `"venue":"Chapel"`)
 	a.emit("couple:chat:c3", "timeline.updated", 0, `"venue":"Granary"`)
@@ -24,6 +27,43 @@ func TestAnUpdateFindsItsWeddingByPosition(t *testing.T) {
 	a.call("PUT /api/mappings/chats", `{"pattern":"couple:{coupleId}:chat","targets":[{"integration":"archive"}]}`)
 	a.emit("couple:smith:chat", "timeline.updated", 0, `"venue":"Pier"`)
 	a.wantPlaces(map[string]string{"smith": "Pier", "chat": ""})
+}
+
+func TestAChannelWithTwoKnownOwnersReachesNeitherByAWildcard(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"supplier", "couple"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			a := openAgency(t)
+			first := a.ownedLedger("first", kind+":**", map[string]string{kind + "Id": "7"})
+			second := a.ownedLedger("second", kind+":**", map[string]string{kind + "Id": "42"})
+			named := a.ownedLedger("named", kind+":7:*", map[string]string{kind + "Id": "7"})
+			for _, l := range []*ledger{first, second, named} {
+				l.setOpen()
+			}
+			a.emit(kind+":7:42", "note.added", 0, `"receipt":"unclear"`)
+			a.emit(kind+":7:43", "note.added", 0, `"receipt":"clear"`)
+			a.call("PUT /api/mappings/jobs", `{"pattern":"%s:{%[1]sId}:*","targets":[{"integration":"archive"}]}`, kind)
+			a.emit(kind+":7:42", "note.added", 0, `"receipt":"captured"`)
+			got := first.receipts() + ", " + second.receipts() + ", " + named.receipts()
+			if want := "captured clear, , captured clear unclear"; got != want {
+				t.Errorf("the systems have %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestErasureSparesAChannelThatMayBeAnotherCouples(t *testing.T) {
+	t.Parallel()
+	a := openAgency(t)
+	for _, couple := range []string{"9", "42"} {
+		a.emit("couple:updates:"+couple, "timeline.updated", 0, `"venue":"Barn"`)
+	}
+	a.emit("couple:9:42", "note.added", 0, `"text":"Spared"`)
+	a.emit("couple:42:updates:timeline", "note.added", 0, `"text":"Doomed"`)
+	a.wantTexts("the export", a.get("weddings/couple:42/data").text, "Doomed", "!Spared")
+	a.call("POST /api/weddings/couple:42/erase", `{}`)
+	a.wantTexts("the log", a.everythingStored(), "Spared", "!Doomed")
 }
 
 func TestASharedChannelMustBeMappedAsSuch(t *testing.T) {

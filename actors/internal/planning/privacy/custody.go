@@ -31,8 +31,12 @@ func (c Custody) HasEvent(ev *event.Event) bool {
 	if c.agency == "" {
 		return true
 	}
-	weddingID, author := ev.Wedding(nil), event.AgencyOf(ev.Author)
-	if names := ev.WeddingNames(nil); len(names) > 0 && names[0].IsNumber() { // the bare number may be another wedding's
+	var vars map[string]string
+	if len(event.CoupleSegments(ev.Channel)) > 1 { // the channel's name alone does not show its wedding
+		_, vars = c.s.Registry.OwnerOf(ev.Channel)
+	}
+	weddingID, author := ev.Wedding(vars), event.AgencyOf(ev.Author)
+	if names := ev.WeddingNames(vars); len(names) > 0 && names[0].IsNumber() { // the bare number may be another wedding's
 		weddingID = names[0].String()
 	}
 	if author == "" && ev.OwnIntent().Wedding != "" { // a planner's change has no author, and the agency sees it in the history
