@@ -90,7 +90,7 @@ test('a final disconnect ends every store, until the client connects again', asy
   await wedsync.patchWedding('final', { couple: 'Noa & Eli' })
   const client = connectWith(t, () => clientToken(tokenKey, { sub: 'u2', channels: ['wedsync:**'], weddingViewer: { planner: true } }))
   const [store, later] = [liveWedding(client, 'final'), liveRecipients(client, 'final')]
-  const bystander = liveWedding(connect(t), 'final')
+  const bystander = liveWedding(connect(t, { planner: true }), 'final')
   const [live] = await Promise.all([store, bystander].map((one) => until(one, ({ value }) => value)))
 
   await wedsync.call('POST', '/api/users/{user}/disconnect', { path: { user: 'u2' } })
@@ -122,7 +122,7 @@ test('a number keeps its couple after a reconnect', async (t) => {
     await wedsync.progress(id, { wait: 30_000 })
   }
   await enter('30', '31', 'Ida & Jo')
-  const client = connect(t)
+  const client = connect(t, { planner: true })
   const store = liveWedding(client, 31)
   const before = await until(store, ({ value }) => value)
   client.disconnect()
