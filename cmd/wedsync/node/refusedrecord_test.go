@@ -138,7 +138,8 @@ func TestASystemThatForbidsSeveralWeddingsIsPaused(t *testing.T) {
 	store.refuse(http.StatusForbidden, "w1", "w2", "w3")
 	for _, id := range []string{"w1", "w2", "w3"} {
 		a.wantHealth("store", `!"state":"paused"`)
-		a.step("PATCH "+id, `{"place":"Barn"}`)
+		a.call("PATCH /api/weddings/"+id, `{"place":"Barn"}`)
+		a.advanceTo(a.now().Add(time.Minute)) // the first wedding must not use up its retries before the third is refused
 	}
 	a.advanceTo(a.now().Add(time.Hour))
 	a.wantHealth("store", `"state":"paused"`)
