@@ -162,7 +162,7 @@ func (r *Registry) mappedOwnerOf(segments []string) (supplier, vars map[string]s
 	defer r.mu.RUnlock()
 	name, value := "", ""
 	for _, route := range r.index.match(segments, everyType, nil) {
-		if route.isShared() {
+		if r.index.shares(route) {
 			return nil, map[string]string{event.SharedVar: route.mapping.ID}
 		}
 		for _, c := range route.definitions() {
@@ -280,7 +280,7 @@ func (r *Registry) namedOwners(name string, segments []string) (values []string)
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for _, route := range r.index.match(segments, everyType, nil) {
-		if route.isShared() {
+		if r.index.shares(route) {
 			return nil
 		}
 		for _, c := range route.definitions() {

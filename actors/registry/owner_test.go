@@ -23,6 +23,9 @@ func TestEventOwnership(t *testing.T) {
 	if _, err := n.PutMapping(t.Context(), everybody); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := n.PutMapping(t.Context(), event.Mapping{ID: "slip", Pattern: "supplier:dashboard:swing", Shared: true, Targets: everybody.Targets}); err != nil {
+		t.Fatal(err)
+	}
 	supplier, couple := map[string]string{"supplierId": "rosa"}, map[string]string{"coupleId": "c9"}
 	for _, c := range []struct {
 		channel, payload string
@@ -40,6 +43,7 @@ func TestEventOwnership(t *testing.T) {
 		{"suppliers:tom:news", `{}`, supplier, "", "supplierId tom or news"},
 		{"supplier:news:everybody", `{}`, supplier, "", ""}, // it is shared
 		{"supplier:news:everybody", `{"supplierId":"tom"}`, supplier, "", "supplierId tom"},
+		{"supplier:dashboard:swing", `{}`, supplier, "", "supplierId swing"}, // an owner's channel cannot be shared
 		{"venue:dashboard:mill", `{}`, map[string]string{"venueId": "oak"}, "", "venueId mill"},
 		{"couple:updates:miller", `{}`, couple, "", "coupleId miller"},
 		{"boards:tom:2", `{}`, supplier, "", "supplierId tom"}, // as a mapping captures it, for whatever types

@@ -11,10 +11,17 @@ import (
 func (r *Registry) IsShared(channel string) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return slices.ContainsFunc(r.index.match(strings.Split(channel, ":"), everyType, nil), (*route).isShared)
+	return slices.ContainsFunc(r.index.match(strings.Split(channel, ":"), everyType, nil), r.index.shares)
 }
 
-func (r *route) isShared() bool { return r.mapping.Shared }
+// shares reports whether a route declares its channel as shared. It cannot do so for the channel of an owner who has an integration.
+func (x *index) shares(r *route) bool { return r.mapping.Shared && !x.namesKnownOwner(r) }
+
+// namesKnownOwner reports whether a route's pattern has an ID that owns an integration.
+func (x *index) namesKnownOwner(r *route) bool {
+	segments := r.segments()
+	return slices.ContainsFunc(literalOwnerSegments(segments), func(id string) bool { return x.owns(varOfChannel(segments), id) })
+}
 
 // Unshared returns the sorted IDs of the mappings that lead to an owner's integration from a channel such as
 // supplier:dashboard:all, which seems to be shared but is not declared so. That integration receives nothing from them.
@@ -33,10 +40,7 @@ func (r *Registry) mappingsOfUnknownOwners() (all []*event.Mapping) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for _, route := range r.index.mappings {
-		segments := route.segments()
-		ids := literalOwnerSegments(segments)
-		known := func(id string) bool { return r.index.owns(varOfChannel(segments), id) }
-		if len(ids) > 0 && !slices.ContainsFunc(ids, known) {
+		if len(literalOwnerSegments(route.segments())) > 0 && !r.index.namesKnownOwner(route) {
 			all = append(all, &route.mapping)
 		}
 	}
