@@ -29,6 +29,17 @@ func TestAnUpdateFindsItsWeddingByPosition(t *testing.T) {
 	a.wantPlaces(map[string]string{"smith": "Pier", "chat": ""})
 }
 
+func TestAnUpdateDoesNotLinkACoupleToAStrangersWedding(t *testing.T) {
+	t.Parallel()
+	a := openAgency(t)
+	a.emit("couple:updates:5", "timeline.updated", 0, `"weddingId":20,"venue":"Barn"`)
+	a.emit("couple:updates:20", "timeline.updated", 0, `"weddingId":21,"venue":"Loft"`)
+	a.wantError("belongs to another couple", "POST /api/channels/couple:updates:20/publish",
+		`{"type":"timeline.updated","payload":{"weddingId":20,"venue":"Pier"}}`)
+	a.emit("couple:updates:20", "timeline.updated", 0, `"weddingId":22,"venue":"Mill"`) // their second wedding
+	a.wantPlaces(map[string]string{"wedding:20": "Barn", "wedding:21": "Loft", "wedding:22": "Mill"})
+}
+
 func TestAChannelWithTwoKnownOwnersReachesNeitherByAWildcard(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"supplier", "couple"} {

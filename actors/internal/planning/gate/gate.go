@@ -109,6 +109,10 @@ func (g *Gate) addressProblems(ev *event.Event, st *facts.Statement) map[string]
 		return map[string]string{wedding.SubjectEvent: fmt.Sprintf(
 			"coupleId is %q, but %s is another couple's channel; correct one of them", couple.ID, ev.Channel)}
 	}
+	if len(names) > 1 && g.areStrangers(names[0], couple) {
+		return map[string]string{wedding.SubjectEvent: fmt.Sprintf(
+			"the wedding %q belongs to another couple than %q, who have a wedding of their own; correct one of the IDs", names[0].ID, couple.ID)}
+	}
 	anonymous := facts.StatedBooking(st) == facts.BookingPrefix && ev.Copies <= 1
 	if anonymous && (ev.Type == adapter.TypeBookingCancelled || strings.HasPrefix(ev.Channel, "supplier:")) {
 		return map[string]string{wedding.SubjectEvent: ev.Type + " does not say whose booking it is; add the supplierId to the payload"}
@@ -123,6 +127,20 @@ func (g *Gate) isOtherCouple(id string, couple event.WeddingName) bool {
 	}
 	entry := g.Weddings.Index.Lookup(facts.CoupleName(id).String())
 	return entry != nil && !entry.Admits(facts.Owner{"coupleId": couple.ID}) && !entry.Named(couple.ID)
+}
+
+// areStrangers reports whether a wedding has a couple, and the named couple have another wedding. Linking the two would give each
+// couple the other's data.
+func (g *Gate) areStrangers(name, couple event.WeddingName) bool {
+	if name.Kind != event.WeddingID || couple.Kind != event.CoupleID {
+		return false
+	}
+	named := g.Weddings.Index.Lookup(name.String())
+	if named == nil || len(named.CoupleIDs) == 0 || slices.Contains(named.CoupleIDs, couple.ID) {
+		return false
+	}
+	theirs := g.Weddings.Index.Lookup(couple.String())
+	return theirs != nil && theirs.WeddingID != "" && slices.Contains(theirs.CoupleIDs, couple.ID)
 }
 
 // verdict is what the gate has found out about one event and one wedding.
