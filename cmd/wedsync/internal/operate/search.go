@@ -71,7 +71,7 @@ type DeliveriesCmd struct {
 
 type deliveriesGiveUpCmd struct {
 	cli.NodeFlags
-	ID string `arg:"" help:"Delivery ID, as shown by \"wedsync deliveries event\"."`
+	ID string `arg:"" help:"Delivery ID, as shown by \"wedsync deliveries event --json\"."`
 }
 
 func (c deliveriesGiveUpCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
