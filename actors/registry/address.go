@@ -68,7 +68,7 @@ func (e *Entry) Plain() []string {
 }
 
 // addressSecret is the name of Slack's secret that is itself an address.
-const addressSecret = "webhook_url"
+const addressSecret = "webhook_url" //nolint:gosec // It is the name of a secret, and not its value.
 
 // addressIn returns the scheme and host of a secret URL, or "".
 func addressIn(secret event.Secret) string {

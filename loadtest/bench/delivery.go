@@ -18,7 +18,7 @@ const (
 // latencies compares a node, a node limited to one processor, and the bare server, at 1,000 events a second. All
 // three sync before they respond.
 func latencies(b *bench) (rows []row) {
-	runs := b.steadily(turns, b.one(1), b.withEnv("GOMAXPROCS=1").one(1), b.bare(true))
+	runs := b.steadily(b.one(1), b.withEnv("GOMAXPROCS=1").one(1), b.bare(true))
 	bare := runs[2].processors()
 	for i, what := range []string{"at 1,000/s", "with GOMAXPROCS=1"} {
 		r := runs[i]
@@ -35,7 +35,6 @@ func latencies(b *bench) (rows []row) {
 // steadyRun holds one side's results at a fixed rate.
 type steadyRun struct {
 	accept, deliver latency.Samples // measured from each event's scheduled time
-	tails           latency.Samples // the p99 of deliver in each turn
 	use
 }
 
@@ -43,14 +42,13 @@ type steadyRun struct {
 const steadyTurn = 3 * time.Second
 
 // steadily publishes 1,000 events a second to each side, in turns.
-func (b *bench) steadily(rounds int, sides ...*side) []steadyRun {
+func (b *bench) steadily(sides ...*side) []steadyRun {
 	runs := make([]steadyRun, len(sides))
-	uses := takeRounds(rounds, sides, func(i, turn int) {
+	uses := takeTurns(sides, func(i, turn int) {
 		accept, deliver := b.pace(sides[i], prefixOf(turn), 1000, steadyTurn)
 		if turn > 0 {
 			runs[i].accept = append(runs[i].accept, accept...)
 			runs[i].deliver = append(runs[i].deliver, deliver...)
-			runs[i].tails = append(runs[i].tails, deliver.Percentile(99))
 		}
 	})
 	for i, u := range uses {

@@ -31,7 +31,7 @@ func releaseDeliveries(b *bench) []row {
 }
 
 func releaseLatency(b *bench) []row {
-	runs := b.steadily(turns, b.one(1), b.bare(true))
+	runs := b.steadily(b.one(1), b.bare(true))
 	node, bare := runs[0].deliver, runs[1].deliver
 	return []row{
 		besideBare("from publish to delivery, at 1,000 events per second: p50, ms", node.Milliseconds(50), bare.Milliseconds(50)),

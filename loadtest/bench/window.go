@@ -63,7 +63,7 @@ func unsynced(b *bench) []row {
 	end := b.Section()
 	runs := b.inTurns(b.scaled(windowEvents), 1000, b.with(noSync).one(1), b.bare(false))
 	end()
-	paced := b.steadily(turns, b.with(noSync).one(1), b.bare(false))
+	paced := b.steadily(b.with(noSync).one(1), b.bare(false))
 	run, bare := runs[0], runs[1]
 	return []row{
 		{"log.syncAlways=false, 1 integration, 1000 in flight: rate, CPU time per 1,000, memory", run.String(), "< 200 MB"},
@@ -79,7 +79,7 @@ func unsynced(b *bench) []row {
 func lasting(b *bench) []row {
 	s := b.withSuppliers(suppliers)
 	b.pace(s, "b", 1000, 11*time.Minute)
-	run := b.steadily(turns, s)[0]
+	run := b.steadily(s)[0]
 	return []row{
 		{"at 1,000/s for eleven minutes: memory", fmt.Sprintf("%.0f MB", run.rss), "< 200 MB"},
 		{"after that: scheduled to delivered, p99", run.deliver.Percentile(99).String(), "< 8 ms"},
