@@ -70,13 +70,11 @@ func (a *API) requireNoTwin(ctx context.Context, w *wedding.Wedding) error {
 
 func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, err error) {
 	defer func() { a.audit(ctx, nil, "wedding.merge", in.ID, "weddingId="+in.Body.Duplicate, err) }()
-	if _, err := a.managedWedding(ctx, in.ID, decidesWeddings); err != nil {
+	w, err := a.managedWedding(ctx, in.ID, decidesWeddings)
+	if err != nil {
 		return nil, err
 	}
-	if err := a.resolveWedding(ctx, &in.Body.Duplicate, event.BareID); err != nil {
-		return nil, err
-	}
-	duplicate, _, err := a.visibleWedding(ctx, in.Body.Duplicate)
+	duplicate, err := a.duplicateOf(ctx, w, &in.Body.Duplicate)
 	if err != nil {
 		return nil, err
 	}
@@ -90,6 +88,19 @@ func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, er
 		return &struct{}{}, a.cfg.Weddings.MergeVersion(ctx, in.ID, *version, duplicate)
 	}
 	return &struct{}{}, a.cfg.Weddings.Merge(ctx, in.ID, duplicate)
+}
+
+// duplicateOf resolves the ID of a wedding that is to be merged into w. After an interrupted merge it leads to w, and seems ambiguous.
+func (a *API) duplicateOf(ctx context.Context, w *wedding.Wedding, id *string) (*wedding.Wedding, error) {
+	unclear := a.resolveWedding(ctx, id, event.BareID)
+	if found, _, err := a.findWedding(ctx, *id); err == nil && found.Key() == w.Key() {
+		return found, nil
+	}
+	if unclear != nil {
+		return nil, unclear
+	}
+	found, _, err := a.visibleWedding(ctx, *id)
+	return found, err
 }
 
 func (a *API) deleteWedding(ctx context.Context, in *deleteWeddingInput) (_ *struct{}, err error) {
