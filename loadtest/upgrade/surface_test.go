@@ -41,6 +41,7 @@ func TestReleasedNamesRemain(t *testing.T) {
 // retired matches the names for which the changelog gives an upgrade step.
 var retired = regexp.MustCompile(strings.Join([]string{
 	`^weddings\.(strict|notify)$`,
+	`^api\.requireOwner$`,
 	`^\w+ /api/strict-report`,
 	`^wedsync event-types strict`,
 	`\.intent\.guest\b`,
@@ -54,7 +55,8 @@ func TestReleasedConfigurationIsValid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	upgraded := strings.NewReplacer("  strict: false", "  strict: true", "  notify: false", "  notify: true").Replace(string(text))
+	upgraded := strings.NewReplacer("  strict: false", "  strict: true", "  notify: false", "  notify: true",
+		"  requireOwner: false", "  requireOwner: true").Replace(string(text))
 	file := filepath.Join(t.TempDir(), "wedsync.yaml")
 	if err := os.WriteFile(file, []byte(upgraded), 0o600); err != nil {
 		t.Fatal(err)
