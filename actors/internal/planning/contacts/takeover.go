@@ -22,7 +22,7 @@ func (tx *transaction) checkSamePerson(ctx context.Context, w *wedding.Wedding, 
 		same := func(other string) bool { return text != "" && address.Same(other, parsed.Value) }
 		return slices.ContainsFunc(methods, func(m wedding.Method) bool { return same(m.Contact) }) || tx.hasBeenGiven(same)
 	}
-	if known(given.email) || known(given.mobile) {
+	if known(given.email) || known(given.mobile) || known(p.Phone) {
 		return nil
 	}
 	other, err := tx.atOtherWedding(ctx, w, p.Owner)
