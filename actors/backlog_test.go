@@ -108,7 +108,7 @@ func TestHangingVendorLeavesTheWindowOpen(t *testing.T) {
 		return http.StatusOK
 	})
 	defer close(release)
-	n.connect("hanging", hanging)
+	n.connect("hanging", hanging, func(in *event.Integration) { in.Limits.Timeout = event.Duration(10 * time.Minute) })
 	n.connect("quick", quick)
 	n.publish("hanging", "a", 0, count)
 	n.publish("quick", "b", 0, 10)

@@ -259,9 +259,16 @@ func TestDeletedIntegrationsDeliveriesAreSkipped(t *testing.T) {
 	if err := n.registry.Delete(t.Context(), "studio"); err != nil {
 		t.Fatal(err)
 	}
-	for id, r := range n.results(10) {
-		if r.Result.Outcome != event.Skipped || r.Result.Reason != event.ReasonDeleted {
-			t.Errorf("%s: %+v", id, r.Result)
+	deleted := 0
+	for count := 10; deleted < 10; count++ { // the wedding may also record that its participant has become unreachable
+		deleted = 0
+		for id, r := range n.results(count) {
+			switch {
+			case r.Result.Outcome == event.Skipped && r.Result.Reason == event.ReasonDeleted:
+				deleted++
+			case r.Result.Reason != event.ReasonUnreachable:
+				t.Fatalf("%s: %+v", id, r.Result)
+			}
 		}
 	}
 }

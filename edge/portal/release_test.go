@@ -49,9 +49,9 @@ func TestChoosingImmediatelyReleasesWhatWasHeld(t *testing.T) {
 			flora := s.visitor(t, "flora", viaPlanner)
 			flora.post("/portal/notify/flora", form).shows(t, "Saved")
 			s.visitor(t, "dj", viaPlanner).post("/portal/notify/dj", form).shows(t, "Saved")
-			for hour := 16; hour <= 18; hour++ { // each gets other news, because a fresh event that restates a fact keeps its own mail
+			for hour := 16; hour <= 18; hour++ { // in one wedding, each would also get an update with the other's news
 				s.state(t, nil, "supplier:dashboard:flora", "timeline.updated", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":%q}`, s.at(hour)))
-				s.state(t, nil, "supplier:dashboard:dj", "timeline.updated", fmt.Sprintf(`{"coupleId":"c1","guestCount":%d}`, 100+hour))
+				s.state(t, nil, "supplier:dashboard:dj", "timeline.updated", fmt.Sprintf(`{"coupleId":"c2","guestCount":%d}`, 100+hour))
 			}
 			s.awaitHeld("flora", 3)
 			s.awaitHeld("dj", 3)
