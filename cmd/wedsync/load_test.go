@@ -44,7 +44,7 @@ vendors:
       - {about: resets connections, from: Sat 10:10, to: Sat 10:40, share: 0.5, reset: true}
   slack: {perSecond: 100}
   whatsapp: {perRecipient: 1ms}
-nodes: {delivery.retryWaits: "20ms,40ms,80ms", delivery.breakerWait: 100ms, delivery.breakerMaxWait: 500ms}
+nodes: {delivery.retryWaits: "20ms,20ms,20ms,40ms,40ms,40ms,80ms,80ms,80ms,80ms", delivery.breakerWait: 100ms, delivery.breakerMaxWait: 500ms}
 thresholds: {success: 0.999}
 `
 
