@@ -198,8 +198,9 @@ simulate-people: deps-go ## Run 100,000 seeds of the model of people and their a
 ## Generate and release
 .PHONY: generate generate-pages generate-clients generate-manifests fmt release sign clean
 
-generate: generate-pages generate-clients generate-manifests ## Regenerate the pages' Go code, the clients, the Kustomize manifests and docs/reference
+generate: generate-pages generate-clients generate-manifests ## Regenerate the pages' Go code, the clients, the Kustomize manifests, docs/reference and the frozen OpenAPI document
 	go test ./cmd/wedsync -run TestReference -update
+	go test ./edge/api -run TestDocumentIsUnchanged -update
 
 generate-pages: $(TEMPL)
 	$(SCRIPTS)/generate.sh pages $(TEMPL)
