@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -132,7 +131,7 @@ func wantTestReason(t *testing.T, n *node, id, reason string) {
 	}
 }
 
-const ordinaryNews = adapter.TypeTimelineUpdated
+const ordinaryNews = event.TypeTimelineUpdated
 
 func TestMessageBudget(t *testing.T) {
 	t.Parallel()
@@ -149,11 +148,11 @@ func TestMessageBudget(t *testing.T) {
 	wantTestReason(t, n, "his", "")
 	n.restart(messagesPerDay(3))
 	wantOwnerLimit(t, n, "hers", 3)
-	a.publish("his", adapter.TypeGuestCountChanged, adapter.TypeWeddingDateChanged, adapter.TypeBookingCancelled, adapter.TypeWeddingCancelled)
+	a.publish("his", event.TypeGuestCountChanged, event.TypeWeddingDateChanged, event.TypeBookingCancelled, event.TypeWeddingCancelled)
 	a.publish("other", ordinaryNews)
 	a.awaitSent(7)
 	letters := n.letters(1)
-	if l := letters[0].Letter; len(letters) != 1 || l.Reason != event.ReasonBudget || l.Event.Type != adapter.TypeGuestCountChanged {
+	if l := letters[0].Letter; len(letters) != 1 || l.Reason != event.ReasonBudget || l.Event.Type != event.TypeGuestCountChanged {
 		t.Fatalf("dead letters: %+v", letters)
 	}
 
@@ -201,7 +200,7 @@ func TestBudgetSparesDigestWithCancellation(t *testing.T) {
 	a := newSMSAccount(t, n)
 	a.share("hers", "cpl_lena", every(time.Second))
 	wantTestReason(t, n, "hers", "")
-	a.publish("hers", adapter.TypeWeddingCancelled, ordinaryNews)
+	a.publish("hers", event.TypeWeddingCancelled, ordinaryNews)
 	n.stored(t, 2)
 	clock.set(t, "2027-06-13T12:00:01Z")
 	a.awaitSent(2)

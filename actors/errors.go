@@ -1,8 +1,8 @@
 package actors
 
 import (
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/internal/base/logops"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/profiles"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
@@ -27,7 +27,7 @@ var (
 	// ErrSyncReused means that the sync already contains a different profile for one of the clients.
 	ErrSyncReused = profiles.ErrSyncReused
 	// ErrUntestable means that the integration has no external vendor, has no sample to test with, or cannot encode it.
-	ErrUntestable = oneoff.ErrUntestable
+	ErrUntestable = contract.ErrUntestable
 	// ErrTooFar means that the search for an event ran out of time before it reached the start of the log.
 	ErrTooFar = logops.ErrTooFar
 )

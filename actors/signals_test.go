@@ -53,7 +53,7 @@ func TestOptOutOutlivesARestartAndLetsCodesPass(t *testing.T) {
 	if reason := n.letters(1)[0].Letter.Reason; reason != "opted_out" || sim.Counts().Calls > 0 {
 		t.Errorf("%d calls, reason %s", sim.Counts().Calls, reason)
 	}
-	n.announce(news{kind: adapter.TypeAddressCode, payload: `"code":"123456"`})
+	n.announce(news{kind: event.TypeAddressCode, payload: `"code":"123456"`})
 	n.results(2)
 	if sim.Counts().Taken != 1 {
 		t.Errorf("the code: %+v", sim.Counts())

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -325,7 +324,7 @@ func TestEventsWaitForAnIncompleteIntegration(t *testing.T) {
 	n.publish("studio", "a", 0, 3)
 	now := time.Now().UTC()
 	_, err = n.journal.Append(t.Context(), &event.Event{
-		V: event.Version, ID: "guests", Channel: "supplier:dashboard:studio:b", Type: adapter.TypeGuestCountChanged,
+		V: event.Version, ID: "guests", Channel: "supplier:dashboard:studio:b", Type: event.TypeGuestCountChanged,
 		Payload: json.RawMessage(`{"coupleId":"c1","guestCount":90}`), OccurredAt: now, AcceptedAt: now, Source: "api",
 	})
 	if err != nil {

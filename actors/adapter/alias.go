@@ -1,11 +1,13 @@
 package adapter
 
-import "github.com/wedsync/wedsync/actors/adapter/contract"
+import (
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/event"
+)
 
 // The types of package [contract], which documents them.
 type (
 	Adapter            = contract.Adapter
-	AddressKind        = contract.AddressKind
 	Addresser          = contract.Addresser
 	Connection         = contract.Connection
 	DecodeError        = contract.DecodeError
@@ -21,7 +23,6 @@ type (
 	Keyholder          = contract.Keyholder
 	Kind               = contract.Kind
 	ListReceiver       = contract.ListReceiver
-	Message            = contract.Message
 	Multicaster        = contract.Multicaster
 	Prober             = contract.Prober
 	Problem            = contract.Problem
@@ -44,48 +45,26 @@ type (
 
 // The constants of package [contract], which documents them.
 const (
-	KindRetry               = contract.KindRetry
-	KindDelivered           = contract.KindDelivered
-	KindPause               = contract.KindPause
-	KindDead                = contract.KindDead
-	KindInstead             = contract.KindInstead
-	CodeSignatureMissing    = contract.CodeSignatureMissing
-	CodeSignatureInvalid    = contract.CodeSignatureInvalid
-	CodeTimestampInvalid    = contract.CodeTimestampInvalid
-	CodeTimestampOld        = contract.CodeTimestampOld
-	AddressEmail            = contract.AddressEmail
-	AddressPhone            = contract.AddressPhone
-	AddressChannel          = contract.AddressChannel
-	SignalButton            = contract.SignalButton
-	SignalCalendar          = contract.SignalCalendar
-	SignalOptOut            = contract.SignalOptOut
-	SignalOptIn             = contract.SignalOptIn
-	SignalComplaint         = contract.SignalComplaint
-	SignalCall              = contract.SignalCall
-	SignalReply             = contract.SignalReply
-	SignalIgnored           = contract.SignalIgnored
-	SignalBounce            = contract.SignalBounce
-	TypeTimelineUpdated     = contract.TypeTimelineUpdated
-	TypeWeddingDateChanged  = contract.TypeWeddingDateChanged
-	TypeWeddingCancelled    = contract.TypeWeddingCancelled
-	TypeGuestCountChanged   = contract.TypeGuestCountChanged
-	TypeBookingConfirmed    = contract.TypeBookingConfirmed
-	TypeBookingUpdated      = contract.TypeBookingUpdated
-	TypeBookingCancelled    = contract.TypeBookingCancelled
-	TypeCapacityChanged     = contract.TypeCapacityChanged
-	TypeAvailabilityChanged = contract.TypeAvailabilityChanged
-	TypeSetupChanged        = contract.TypeSetupChanged
-	TypeEventDetails        = contract.TypeEventDetails
-	TypeClientMessage       = contract.TypeClientMessage
-	TypeDeliveryStatus      = contract.TypeDeliveryStatus
-	TypeMessageReceived     = contract.TypeMessageReceived
-	TypeMessageEdited       = contract.TypeMessageEdited
-	TypeMessageDeleted      = contract.TypeMessageDeleted
-	TypeAddressCode         = contract.TypeAddressCode
-	TypeTeamInvitation      = contract.TypeTeamInvitation
-	TypeWeddingLinks        = contract.TypeWeddingLinks
-	TypeReactionReceived    = contract.TypeReactionReceived
-	AnyType                 = contract.AnyType
+	KindRetry            = contract.KindRetry
+	KindDelivered        = contract.KindDelivered
+	KindPause            = contract.KindPause
+	KindDead             = contract.KindDead
+	KindInstead          = contract.KindInstead
+	CodeSignatureMissing = contract.CodeSignatureMissing
+	CodeSignatureInvalid = contract.CodeSignatureInvalid
+	CodeTimestampInvalid = contract.CodeTimestampInvalid
+	CodeTimestampOld     = contract.CodeTimestampOld
+	SignalButton         = contract.SignalButton
+	SignalCalendar       = contract.SignalCalendar
+	SignalOptOut         = contract.SignalOptOut
+	SignalOptIn          = contract.SignalOptIn
+	SignalComplaint      = contract.SignalComplaint
+	SignalCall           = contract.SignalCall
+	SignalReply          = contract.SignalReply
+	SignalIgnored        = contract.SignalIgnored
+	SignalBounce         = contract.SignalBounce
+	TypeTimelineUpdated  = event.TypeTimelineUpdated
+	AnyType              = contract.AnyType
 )
 
 // ErrUnsupported is returned by Encode for event types that the vendor does not accept.

@@ -151,14 +151,14 @@ func (in *internalTarget) refused(t *testing.T, caller actors.LogCaller, ev *eve
 
 func (in *internalTarget) tooLarge(t *testing.T) {
 	t.Helper()
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, in.vendor, adapter.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 4<<20)})
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, in.vendor, event.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 4<<20)})
 	in.refused(t, in.caller, ev, adapter.KindDead, false, "event_too_large")
 }
 
 func (in *internalTarget) full(t *testing.T) {
 	t.Helper()
 	small := actors.LogCaller{Log: openLog(t, journal.Config{EventBytes: 1 << 18})}
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, in.vendor, adapter.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 200<<10)})
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, in.vendor, event.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 200<<10)})
 	if v := in.try(t, small, in.delivery(t, ev)); v.Kind != adapter.KindDelivered {
 		t.Fatalf("verdict %+v", v)
 	}
@@ -172,5 +172,5 @@ func (in *internalTarget) closed(t *testing.T) {
 	if err := log.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	in.refused(t, actors.LogCaller{Log: log}, adaptertest.SampleOf(t, in.vendor, adapter.TypeTimelineUpdated), adapter.KindRetry, true, "")
+	in.refused(t, actors.LogCaller{Log: log}, adaptertest.SampleOf(t, in.vendor, event.TypeTimelineUpdated), adapter.KindRetry, true, "")
 }

@@ -19,10 +19,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -46,17 +46,17 @@ type report struct {
 func requiredOperations() map[event.Category]map[string]string {
 	return map[event.Category]map[string]string{
 		event.PhotographyCRM: {
-			"send " + adapter.TypeTimelineUpdated:     "SendTimelineUpdate",
-			"webhook " + adapter.TypeBookingConfirmed: "ReceiveBookingUpdate",
-			"webhook " + adapter.TypeBookingUpdated:   "ReceiveBookingUpdate",
-			"webhook " + adapter.TypeBookingCancelled: "ReceiveBookingUpdate",
-			"sync profiles": "SyncClientProfiles",
+			"send " + event.TypeTimelineUpdated:     "SendTimelineUpdate",
+			"webhook " + event.TypeBookingConfirmed: "ReceiveBookingUpdate",
+			"webhook " + event.TypeBookingUpdated:   "ReceiveBookingUpdate",
+			"webhook " + event.TypeBookingCancelled: "ReceiveBookingUpdate",
+			"sync profiles":                         "SyncClientProfiles",
 		},
 		event.VenueManagement: {
-			"send " + adapter.TypeGuestCountChanged:  "SendGuestCountUpdate",
-			"webhook " + adapter.TypeCapacityChanged: "ReceiveCapacityAlert",
-			"send " + adapter.TypeEventDetails:       "SyncEventDetails",
-			"webhook " + adapter.TypeEventDetails:    "SyncEventDetails",
+			"send " + event.TypeGuestCountChanged:  "SendGuestCountUpdate",
+			"webhook " + event.TypeCapacityChanged: "ReceiveCapacityAlert",
+			"send " + event.TypeEventDetails:       "SyncEventDetails",
+			"webhook " + event.TypeEventDetails:    "SyncEventDetails",
 		},
 	}
 }
@@ -192,7 +192,7 @@ func (c *conformance) run(t *testing.T) {
 	samples := a.Describe().Samples
 	for i := range samples {
 		ev := &samples[i]
-		if _, booking := conn.(record.Booking); booking {
+		if _, booking := conn.(contract.Booking); booking {
 			if _, err := conn.Call(c.delivery(t, conn, ev), time.Now()); errors.Is(err, adapter.ErrUnsupported) {
 				c.report.add(t, c.vendor, c.way.name, "send "+ev.Type, "needs a wedding") // the tests of the node send these
 				continue

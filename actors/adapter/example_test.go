@@ -26,7 +26,7 @@ func must[T any](v T, err error) T {
 
 // moved is an event that every vendor accepts.
 var moved = event.Event{
-	ID: "evt-1", Channel: "supplier:dashboard:42", Type: adapter.TypeTimelineUpdated,
+	ID: "evt-1", Channel: "supplier:dashboard:42", Type: event.TypeTimelineUpdated,
 	Payload:    json.RawMessage(`{"coupleId":"c1","coupleName":"Ana & Ben","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill"}`),
 	OccurredAt: time.Date(2027, 1, 14, 9, 26, 53, 0, time.UTC),
 }

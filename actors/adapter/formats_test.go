@@ -18,7 +18,7 @@ func TestBodiesHaveNoOptionalEscapes(t *testing.T) {
 	const said = `{"coupleId":"c1","ceremonyTime":"2027-05-01","venue":"Smith \u0026 Sons \u003cbarn\u003e","notes":"caf\u00e9 \\u0026 \"bar\" 1\/2 \ud83d\ude00 \u0007\n"}`
 	for _, vendor := range []string{"studiocloud", "webhook", "slack", "whatsapp"} {
 		conn := adaptertest.Connected(t, vendor)
-		body, err := conn.Encode(&event.Event{ID: "e1", Type: adapter.TypeTimelineUpdated, Channel: "a:b", Payload: json.RawMessage(said)})
+		body, err := conn.Encode(&event.Event{ID: "e1", Type: event.TypeTimelineUpdated, Channel: "a:b", Payload: json.RawMessage(said)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -94,11 +94,11 @@ func TestValuesAsLibrariesWriteThem(t *testing.T) {
 		return adaptertest.WithPayload(t, adaptertest.SampleOf(t, vendor, eventType), fields)
 	}
 	const start = "2031-05-10T16:00:00+02:00[Europe/Rome]"
-	m := adaptertest.MailOf(t, mail, with("email", adapter.TypeTimelineUpdated, map[string]any{"ceremonyTime": start, "endTime": start}))
+	m := adaptertest.MailOf(t, mail, with("email", event.TypeTimelineUpdated, map[string]any{"ceremonyTime": start, "endTime": start}))
 	adaptertest.Has(t, m.Calendar, "DTSTART:20310510T140000Z", "DTEND:20310510T150000Z", "ORGANIZER;CN=D'Angelo Events:mailto:w@", "ATTENDEE;CN=Sé O'Shea;")
 
 	for given, shown := range map[string]string{"2031-05-10T09:00:00+00:00": "11:00", "2031-05-10T09:00:00Z": "11:00", "2031-05-10T09:00:00+01:00": "09:00"} {
-		adaptertest.Has(t, adaptertest.MailOf(t, mail, with("email", adapter.TypeTimelineUpdated, map[string]any{"ceremonyTime": given})).Text, "10 May 2031, "+shown)
+		adaptertest.Has(t, adaptertest.MailOf(t, mail, with("email", event.TypeTimelineUpdated, map[string]any{"ceremonyTime": given})).Text, "10 May 2031, "+shown)
 		noZone := func(w *event.WeddingSummary) { w.TimeZone, w.Start = "", given }
 		adaptertest.Has(t, adaptertest.MailOf(t, mail, adaptertest.Changed("timeline.updated", `{}`, noZone, adaptertest.Change("start", "", given))).Subject, "Ceremony: "+shown)
 	}
@@ -106,7 +106,7 @@ func TestValuesAsLibrariesWriteThem(t *testing.T) {
 	guests := adaptertest.Changed("guest_count.changed", `{"guestCount":96.0}`, func(w *event.WeddingSummary) { w.GuestCount = "96" }, adaptertest.Change("guestCount", "120", "96"))
 	adaptertest.Has(t, adaptertest.MailOf(t, mail, guests).Subject, "Guests: 96 (was 120)")
 	for count, valid := range map[string]bool{`96.0`: true, `"96.00"`: true, `96.5`: false, `"1.000"`: false, `-1.0`: false} {
-		ev := with("tripleseat", adapter.TypeGuestCountChanged, map[string]any{"guestCount": json.RawMessage(count)})
+		ev := with("tripleseat", event.TypeGuestCountChanged, map[string]any{"guestCount": json.RawMessage(count)})
 		if _, err := adaptertest.Connected(t, "tripleseat").Encode(ev); (err == nil) != valid {
 			t.Errorf("%s guests: %v", count, err)
 		}

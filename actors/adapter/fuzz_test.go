@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // fuzzDecode checks that a vendor's decoder returns either a DecodeError or messages that are valid in the log.
@@ -164,7 +164,7 @@ func FuzzReceiptOf(f *testing.F) {
 	f.Add([]byte(`{"status":"failed","deliveryId":"dlv_089318c064e34e185cf701a2f985e98e","errors":[{"code":131026,"detail":"x"}]}`))
 	f.Add([]byte(`{"status":7}`))
 	f.Fuzz(func(t *testing.T, payload []byte) {
-		r, _, ok := adapter.ReceiptOf(&event.Event{ID: "whk_1", Type: adapter.TypeDeliveryStatus, Source: "webhook:wa", Payload: payload})
+		r, _, ok := adapter.ReceiptOf(&event.Event{ID: "whk_1", Type: event.TypeDeliveryStatus, Source: "webhook:wa", Payload: payload})
 		statuses := []event.ReceiptStatus{event.ReceiptSent, event.ReceiptDelivered, event.ReceiptRead, event.ReceiptFailed}
 		if ok && (!slices.Contains(statuses, r.Status) || len(r.DeliveryID) != 36 || len(r.Detail) > 1<<10 || r.Integration != "wa") {
 			t.Fatalf("%+v", r)
@@ -266,5 +266,5 @@ func FuzzToken(f *testing.F) {
 
 // needsWedding reports whether a system that keeps records has refused a call because the event alone says too little.
 func needsWedding(conn adapter.Connection, err error) bool {
-	return record.FormatOf(conn) != nil && (errors.As(err, new(*adapter.EncodeError)) || errors.Is(err, adapter.ErrUnsupported))
+	return contract.FormatOf(conn) != nil && (errors.As(err, new(*adapter.EncodeError)) || errors.Is(err, adapter.ErrUnsupported))
 }

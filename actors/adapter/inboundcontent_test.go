@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // A vendor gets 200 for what its adapter does not read, whatever shape the rest of the body has.
@@ -42,8 +43,8 @@ func TestUnknownTypesAreAcknowledged(t *testing.T) {
 func TestTypedTextIsSentAsTyped(t *testing.T) {
 	t.Parallel()
 	const typed = "dogs <hr 1 bowl, R &amp; J, n<m"
-	ev := adaptertest.SampleOf(t, "email", adapter.TypeTimelineUpdated)
-	ev.Type, ev.Payload = adapter.TypeClientMessage, json.RawMessage(`{"coupleId":"c1","text":"`+typed+`"}`)
+	ev := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
+	ev.Type, ev.Payload = event.TypeClientMessage, json.RawMessage(`{"coupleId":"c1","text":"`+typed+`"}`)
 	for _, vendor := range []string{"sms", "whatsapp", "email", "webhook"} {
 		adaptertest.Has(t, adaptertest.Sent(t, adaptertest.Connected(t, vendor), ev), typed)
 	}

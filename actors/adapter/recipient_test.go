@@ -17,7 +17,7 @@ import (
 func TestCallUsesMappingRecipient(t *testing.T) {
 	t.Parallel()
 	slack := adaptertest.Connect(t, "slack", `{"channel":"C024BE91L"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})
-	ev := adaptertest.SampleOf(t, "email", adapter.TypeTimelineUpdated)
+	ev := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	for _, c := range []struct {
 		conn     adapter.Connection
 		to, want string

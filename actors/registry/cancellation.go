@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
@@ -18,7 +19,7 @@ func listsChanges(types []string) bool {
 
 // impliesCancellation reports whether an event is a cancellation that the types of a mapping or a target pass without listing it.
 func impliesCancellation(types []string, eventType string) bool {
-	return eventType == adapter.TypeWeddingCancelled && !slices.Contains(types, eventType) && listsChanges(types)
+	return eventType == event.TypeWeddingCancelled && !slices.Contains(types, eventType) && listsChanges(types)
 }
 
 // isSystem reports whether an integration sends to neither a person nor another channel.

@@ -20,7 +20,7 @@ var (
 		"guest_count.changed wedding.date_changed timeline.updated event.details",
 		"guest_count.changed timeline.updated wedding.date_changed setup.changed event.details",
 	}
-	laterSystemTypes = []string{adapter.TypeWeddingCancelled, adapter.TypeBookingCancelled, adapter.TypeBookingConfirmed, adapter.TypeSetupChanged}
+	laterSystemTypes = []string{event.TypeWeddingCancelled, event.TypeBookingCancelled, event.TypeBookingConfirmed, event.TypeSetupChanged}
 )
 
 // impliesTypes reports whether a mapping is from the portal, and may pass laterSystemTypes to a system without listing them.

@@ -56,7 +56,7 @@ func smsReference(t *testing.T, conn adapter.Connection) string {
 func acceptsReference(t *testing.T, conn adapter.Connection, integration, reference string) bool {
 	t.Helper()
 	payload := fmt.Appendf(nil, `{"status":"failed","reference":%q}`, reference)
-	_, ref, ok := adapter.ReceiptOf(&event.Event{Type: adapter.TypeDeliveryStatus, Source: "webhook:" + integration, Payload: payload})
+	_, ref, ok := adapter.ReceiptOf(&event.Event{Type: event.TypeDeliveryStatus, Source: "webhook:" + integration, Payload: payload})
 	if !ok || len(ref.Events) != 1 {
 		t.Fatalf("%s was read as %+v", reference, ref)
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 )
@@ -68,7 +67,7 @@ func (r *route) types() []string {
 		types = slices.Concat(types, laterSystemTypes)
 	}
 	if listsChanges(types) {
-		types = append(slices.Clip(types), adapter.TypeWeddingCancelled)
+		types = append(slices.Clip(types), event.TypeWeddingCancelled)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(types)))
 }

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
@@ -124,7 +124,7 @@ func addCall(p *Preview, entry *registry.Entry, d *event.Delivery, now time.Time
 		return err
 	}
 	call, err := conn.Call(d, now)
-	if _, booking := conn.(record.Booking); booking && err != nil && d.WeddingID != "" {
+	if _, booking := conn.(contract.Booking); booking && err != nil && d.WeddingID != "" {
 		p.Detail = "the request depends on the wedding and its linked booking"
 		return nil
 	}

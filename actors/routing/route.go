@@ -97,7 +97,7 @@ func (r *Router) ReceiptOf(ev *event.Event) (*event.Receipt, adapter.Reference) 
 		return nil, ref
 	}
 	a, err := adapter.Lookup(entry.Integration.Vendor)
-	if err != nil || !slices.Contains(a.Describe().Receives, adapter.TypeDeliveryStatus) {
+	if err != nil || !slices.Contains(a.Describe().Receives, event.TypeDeliveryStatus) {
 		return nil, ref // a vendor that can send arbitrary event types must not be able to forge receipts
 	}
 	receipt.Vendor = entry.Integration.Vendor

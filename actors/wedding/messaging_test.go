@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -145,7 +146,8 @@ func TestMessageWithdrawsTheEntryOfAnothersCeremony(t *testing.T) {
 
 // Describe knows the florist's methods.
 func (n *night) Describe(a wedding.Address) (wedding.Method, bool) {
-	return wedding.Method{Address: a, Kind: strings.TrimSuffix(a.Integration, "1")}, true
+	kind := strings.TrimSuffix(a.Integration, "1")
+	return wedding.Method{Address: a, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address}, true
 }
 
 func TestRefusedInvitationIsTriedAgain(t *testing.T) {

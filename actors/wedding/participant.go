@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
@@ -24,7 +23,7 @@ func (w *Wedding) involve(s *Statement) {
 		w.noteChannel(w.Private, s)
 	case !trusted, s.Channel == "":
 	case s.ChannelOwner != nil:
-		updates := s.Author == nil && facts.IsUpdate(s.Event.Type) && s.Event.Type != adapter.TypeBookingCancelled
+		updates := s.Author == nil && facts.IsUpdate(s.Event.Type) && s.Event.Type != event.TypeBookingCancelled
 		if updates {
 			w.imply(s.ChannelOwner, s, false)
 		}

@@ -22,7 +22,7 @@ func (b addressBook) Methods(_ *wedding.Wedding, p *wedding.Participant) []weddi
 }
 
 func (addressBook) Describe(a wedding.Address) (wedding.Method, bool) {
-	return wedding.Method{Address: a, Kind: "email", Name: "Mail"}, a.Integration != "lost"
+	return wedding.Method{Address: a, Kind: "email", AddressKind: event.AddressEmail, Name: "Mail"}, a.Integration != "lost"
 }
 
 // staffed returns a wedding with participants whose names say how far they have come. A name's second part is a role.

@@ -3,7 +3,6 @@ package wedding
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -68,7 +67,7 @@ func (w *Wedding) CheckAuthor(s *Statement) error {
 	if !w.isSuppliers(s) || !w.CancelledBefore(s) {
 		return nil
 	}
-	changesNothing := s.Event.Type == adapter.TypeBookingCancelled
+	changesNothing := s.Event.Type == event.TypeBookingCancelled
 	if changesNothing || w.takesBackCancellation(s) {
 		return nil
 	}

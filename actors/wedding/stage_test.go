@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -52,7 +53,7 @@ func (s *stage) join(id, supplier string, kinds ...string) {
 		s.t.Fatal(err)
 	}
 	for _, kind := range kinds {
-		s.methods[id] = append(s.methods[id], wedding.Method{Address: wedding.Address{Integration: kind + supplier}, Kind: kind})
+		s.methods[id] = append(s.methods[id], wedding.Method{Address: wedding.Address{Integration: kind + supplier}, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address})
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -79,7 +78,7 @@ func (w *Wedding) revivalProblem(payload Payload, s *Statement, start event.Mome
 	switch {
 	case s.Values()[FactStatus] == Planned && stated != Planned && sameDay:
 		return "the wedding is cancelled, and already had this date; " + facts.HowToRevive
-	case s.Event.Type == adapter.TypeTimelineUpdated && !sameDay:
+	case s.Event.Type == event.TypeTimelineUpdated && !sameDay:
 		return "the wedding is cancelled, so a new day would reach nobody; " + facts.HowToRevive
 	}
 	return ""
@@ -87,7 +86,7 @@ func (w *Wedding) revivalProblem(payload Payload, s *Statement, start event.Mome
 
 // capacityProblem returns the problem of a capacity that does not apply to the wedding's room or day, or "".
 func (w *Wedding) capacityProblem(payload Payload, s *Statement) string {
-	if s.Event.Type != adapter.TypeCapacityChanged {
+	if s.Event.Type != event.TypeCapacityChanged {
 		return ""
 	}
 	room, _ := fact.Text.Read(payload[FactRoom]) // the statement has the problem of an unreadable one

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -62,14 +61,14 @@ func (l Local) Recognize(p Participant, known []Participant) Participant {
 		sum := sha256.Sum256([]byte(wedding.Fold(p.Name + "\n" + p.Email))) // entering her twice makes no second supplier
 		p.Owner = wedding.Owner{wedding.SupplierVar: event.AgencyID(l.who.Agency(), "s-"+hex.EncodeToString(sum[:6]))}
 	}
-	if !l.reaches(adapter.AddressPhone) {
+	if !l.reaches(event.AddressPhone) {
 		p.Mobile = ""
 	}
 	return p
 }
 
 // reaches reports whether one of the accounts can send to a kind of address.
-func (l Local) reaches(kind adapter.AddressKind) bool {
+func (l Local) reaches(kind event.AddressKind) bool {
 	return slices.ContainsFunc(l.Accounts(l.settings().Accounts...), func(a actors.ContactAccount) bool { return a.Address == kind })
 }
 

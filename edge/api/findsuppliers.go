@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -96,7 +95,7 @@ func (l Local) fromDirectory(ctx context.Context, choose func(*roster.Roster) []
 // directoryEntry describes a supplier, whose contact may be zero.
 func directoryEntry(s *Supplier, c actors.Contact) Participant {
 	return Participant{
-		Owner: s.Owner, Name: cmp.Or(c.Name, s.Name), Role: cmp.Or(c.Role, s.Role), Email: c.First(adapter.AddressEmail), Mobile: c.First(adapter.AddressPhone),
+		Owner: s.Owner, Name: cmp.Or(c.Name, s.Name), Role: cmp.Or(c.Role, s.Role), Email: c.First(event.AddressEmail), Mobile: c.First(event.AddressPhone),
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -114,7 +113,7 @@ func (b importBackend) Settings() registry.Settings {
 	return b.settings()
 }
 
-func (b importBackend) Reaches(kind adapter.AddressKind) bool {
+func (b importBackend) Reaches(kind event.AddressKind) bool {
 	return b.reaches(kind)
 }
 

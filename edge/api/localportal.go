@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -64,7 +63,7 @@ func (l Local) SendCode(ctx context.Context, t Told, code, help string) (event.A
 			return none, err
 		}
 		payload, _ := json.Marshal(map[string]string{"code": code, "from": t.Sender, "notes": help}) // strings cannot fail
-		return l.api.cfg.Engine.Tell(ctx, draft, event.Event{Type: adapter.TypeAddressCode, Payload: payload})
+		return l.api.cfg.Engine.Tell(ctx, draft, event.Event{Type: event.TypeAddressCode, Payload: payload})
 	})
 }
 

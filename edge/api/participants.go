@@ -69,7 +69,7 @@ func (a *API) participantView(ctx context.Context, w *wedding.Wedding, p *weddin
 	out := Participant{ID: p.ID, Role: p.OwnRole(), Name: p.Name, Owner: p.Owner, Channels: p.ChannelsOrDefault()}
 	if callerOf(ctx).Plans() {
 		c, dir := a.cfg.Contacts.Of(actors.ContactEditor{}, p.Owner), a.cfg.Weddings.Directory()
-		if out.Email, out.Mobile = c.First(adapter.AddressEmail), c.First(adapter.AddressPhone); p.Phone != "" {
+		if out.Email, out.Mobile = c.First(event.AddressEmail), c.First(event.AddressPhone); p.Phone != "" {
 			out.Phone = wedding.Completed(dir, p, dir.Methods(w, p)).Phone
 		}
 	}

@@ -77,7 +77,7 @@ func (a *API) invitePerson(ctx context.Context, in *body[Invitee]) (_ *body[Invi
 	a.auditKey(ctx, "person.invite", out.ID, &out.Key, err)
 	if err == nil && !in.Body.Quiet {
 		notes := fmt.Sprintf("You are invited to %s as %s. To sign in, enter this email address at %s/admin/sign-in", cmp.Or(a.AgencyName(out.Owner), "work on weddings"), out.Role, a.publicURL())
-		if err := a.mail(ctx, by.Tenant(), out.Email, adapter.TypeTeamInvitation, map[string]string{"from": a.PersonName(by.PersonID()), "notes": notes}); err != nil {
+		if err := a.mail(ctx, by.Tenant(), out.Email, event.TypeTeamInvitation, map[string]string{"from": a.PersonName(by.PersonID()), "notes": notes}); err != nil {
 			out.NotMailed = err.Error()
 		}
 	}
@@ -154,7 +154,7 @@ func (a *API) MailAccount() string {
 // MailCode sends a sign-in code. It counts toward no owner's budget, because anybody can request one.
 func (a *API) MailCode(ctx context.Context, to, code string) error {
 	const notes = "Enter this code on the sign-in page where you requested it. Never give it to anybody. If you did not request it, ignore this message."
-	return a.mail(ctx, "", to, adapter.TypeAddressCode, map[string]string{"code": code, "notes": notes})
+	return a.mail(ctx, "", to, event.TypeAddressCode, map[string]string{"code": code, "notes": notes})
 }
 
 // mail sends one message, which is not stored.

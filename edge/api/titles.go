@@ -45,12 +45,12 @@ func CategoryWords(c event.Category) string {
 
 // eventTypeNouns has a plural noun for each event type, for use in mapping titles.
 var eventTypeNouns = map[string]string{
-	adapter.TypeTimelineUpdated: "timeline changes", adapter.TypeWeddingDateChanged: "new wedding dates", adapter.TypeWeddingCancelled: "cancelled weddings",
-	adapter.TypeGuestCountChanged: "guest counts", adapter.TypeBookingConfirmed: "new bookings", adapter.TypeBookingUpdated: "changed bookings",
-	adapter.TypeBookingCancelled: "cancelled bookings", adapter.TypeCapacityChanged: "venue capacities", adapter.TypeAvailabilityChanged: "venue availability",
-	adapter.TypeSetupChanged: "room set-ups", adapter.TypeEventDetails: "event details", adapter.TypeClientMessage: "clients' messages",
-	adapter.TypeDeliveryStatus: "delivery reports", adapter.TypeMessageReceived: "replies", adapter.TypeReactionReceived: "reactions",
-	adapter.TypeMessageEdited: "edited replies", adapter.TypeMessageDeleted: "deleted replies",
+	event.TypeTimelineUpdated: "timeline changes", event.TypeWeddingDateChanged: "new wedding dates", event.TypeWeddingCancelled: "cancelled weddings",
+	event.TypeGuestCountChanged: "guest counts", event.TypeBookingConfirmed: "new bookings", event.TypeBookingUpdated: "changed bookings",
+	event.TypeBookingCancelled: "cancelled bookings", event.TypeCapacityChanged: "venue capacities", event.TypeAvailabilityChanged: "venue availability",
+	event.TypeSetupChanged: "room set-ups", event.TypeEventDetails: "event details", event.TypeClientMessage: "clients' messages",
+	event.TypeDeliveryStatus: "delivery reports", event.TypeMessageReceived: "replies", event.TypeReactionReceived: "reactions",
+	event.TypeMessageEdited: "edited replies", event.TypeMessageDeleted: "deleted replies",
 	event.BurnStarted: alertNews, event.BurnEnded: alertNews, event.HealthChanged: alertNews, event.DeliveriesFailed: alertNews,
 	event.IncidentStarted: alertNews, event.IncidentEnded: alertNews, event.OutageStarted: alertNews, event.OutageEnded: alertNews, event.WeddingErased: "erased weddings",
 	event.ParticipantChanged: "suppliers' answers",

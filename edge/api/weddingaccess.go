@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
@@ -213,7 +212,7 @@ func sanitize[T any](p Publisher, object *T) error {
 	if err != nil {
 		return err
 	}
-	ev, err := p.Prepare(ingest.Draft{Channel: "wedding", Type: adapter.TypeTimelineUpdated, Payload: payload}) // without a source, no schema applies
+	ev, err := p.Prepare(ingest.Draft{Channel: "wedding", Type: event.TypeTimelineUpdated, Payload: payload}) // without a source, no schema applies
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -30,5 +29,5 @@ func (a *API) MailLinks(ctx context.Context, to wedding.Method, language, text s
 	}
 	own := &e.Integration
 	in := event.Integration{ID: "links", Account: cmp.Or(own.Account, own.ID), Owner: own.Owner, ChargedTo: own.ChargedTo}
-	return a.mailThrough(ctx, in, map[string]string{"to": to.Contact, "language": language}, adapter.TypeWeddingLinks, map[string]string{"notes": text})
+	return a.mailThrough(ctx, in, map[string]string{"to": to.Contact, "language": language}, event.TypeWeddingLinks, map[string]string{"notes": text})
 }

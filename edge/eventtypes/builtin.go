@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 )
@@ -40,7 +39,7 @@ func builtIn() map[string]Type {
 			add(sample.Type, sample.Payload)
 		}
 	}
-	add(adapter.TypeBookingUpdated, []byte(bookingUpdated))
+	add(event.TypeBookingUpdated, []byte(bookingUpdated))
 	return all
 }
 
@@ -64,7 +63,7 @@ func notices() map[string]any {
 			Integration: "studio-42", Vendor: "studiocloud", State: event.Open, Reason: "the vendor failed: timeout", LastError: "timeout", LastErrorAt: at, SuccessRate: 0.4, Queued: 12, Since: at,
 		},
 		event.DeliveriesFailed: event.Failures{Integration: "studio-42", Vendor: "studiocloud", Count: 1, Deliveries: []event.FailedDelivery{{
-			ID: "dlv_5b21f0", EventID: "019ce0b5-6ac8-7d3e-9a41-5f0c2b7e0001", Channel: "supplier:dashboard:42", Type: adapter.TypeTimelineUpdated, WeddingID: "cpl_7Qm2x", Reason: event.ReasonExhausted, At: at,
+			ID: "dlv_5b21f0", EventID: "019ce0b5-6ac8-7d3e-9a41-5f0c2b7e0001", Channel: "supplier:dashboard:42", Type: event.TypeTimelineUpdated, WeddingID: "cpl_7Qm2x", Reason: event.ReasonExhausted, At: at,
 		}}},
 		event.OutageStarted: event.Outage{Integration: "studio-42", System: "Studio Cloud", Since: at, Waiting: 12},
 		event.OutageEnded:   event.Outage{Integration: "studio-42", System: "Studio Cloud", Since: at.Add(3 * time.Hour)},
@@ -89,11 +88,11 @@ func incoming() map[string]string {
 		}]`
 	)
 	return map[string]string{
-		adapter.TypeMessageReceived: `{` + post + `, ` + body + `, "kind": "document", "name": "Amélie", "userId": "FR.1349120865",
+		event.TypeMessageReceived: `{` + post + `, ` + body + `, "kind": "document", "name": "Amélie", "userId": "FR.1349120865",
 			"replyTo": "1773480400.000100", "buttonId": "menu-fish", "optOutType": "HELP", "answers": {}, "content": {}}`,
-		adapter.TypeMessageEdited:    `{` + post + `, ` + body + `}`,
-		adapter.TypeMessageDeleted:   `{` + post + `}`,
-		adapter.TypeReactionReceived: `{` + slack + `, "reaction": "white_check_mark"}`,
+		event.TypeMessageEdited:    `{` + post + `, ` + body + `}`,
+		event.TypeMessageDeleted:   `{` + post + `}`,
+		event.TypeReactionReceived: `{` + slack + `, "reaction": "white_check_mark"}`,
 	}
 }
 

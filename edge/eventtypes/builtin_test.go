@@ -21,7 +21,7 @@ func TestIncomingMessagesAreInTheCatalog(t *testing.T) {
 		{Vendor: "whatsapp", Settings: json.RawMessage(`{"phone_number_id":"106540352242922","to":"+33639980117"}`)},
 	} {
 		for _, m := range sampleMessages(t, in) {
-			if m.Err != nil || m.Type == adapter.TypeDeliveryStatus {
+			if m.Err != nil || m.Type == event.TypeDeliveryStatus {
 				continue
 			}
 			known, err := catalogue.Get(m.Type)
@@ -46,7 +46,7 @@ func TestIncomingMessagesAreInTheCatalog(t *testing.T) {
 }
 
 // sampleMessages decodes the webhooks that the vendor's adapter is tested with.
-func sampleMessages(t *testing.T, in event.Integration) (all []adapter.Message) {
+func sampleMessages(t *testing.T, in event.Integration) (all []event.Message) {
 	t.Helper()
 	vendor, err := adapter.Lookup(in.Vendor)
 	if err != nil {
@@ -87,12 +87,12 @@ func TestBuiltInExamplesMatchTheirSchemas(t *testing.T) {
 func TestBuiltInTypesDeclareWhatWeddingsReadAndShow(t *testing.T) {
 	t.Parallel()
 	for name, fields := range map[string][]string{
-		adapter.TypeTimelineUpdated:    {"timeZone?: string", `cleared?: Array<("coupleName" | `, "      id?: string", "venueAddress?: string"},
-		adapter.TypeWeddingDateChanged: {"weddingDate?: string", "previousCeremonyTime?: string"},
-		adapter.TypeBookingConfirmed:   {"schedule?: string"},
-		adapter.TypeBookingCancelled:   {"bookingId?: string"},
-		event.WeddingChanged:           {"version: number", `status: ("planned" | "cancelled")`, "cleared?: Array<string>", "runSheet?: {"},
-		event.RecipientsChanged:        {"items: Array<{", "needsAttention?: boolean"},
+		event.TypeTimelineUpdated:    {"timeZone?: string", `cleared?: Array<("coupleName" | `, "      id?: string", "venueAddress?: string"},
+		event.TypeWeddingDateChanged: {"weddingDate?: string", "previousCeremonyTime?: string"},
+		event.TypeBookingConfirmed:   {"schedule?: string"},
+		event.TypeBookingCancelled:   {"bookingId?: string"},
+		event.WeddingChanged:         {"version: number", `status: ("planned" | "cancelled")`, "cleared?: Array<string>", "runSheet?: {"},
+		event.RecipientsChanged:      {"items: Array<{", "needsAttention?: boolean"},
 	} {
 		known, err := eventtypes.BuiltIn().Get(name)
 		if err != nil {

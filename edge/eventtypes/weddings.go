@@ -6,7 +6,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -16,14 +15,14 @@ import (
 // hasFactFields reports whether products use an event type to state a wedding's facts.
 func hasFactFields(name string) bool {
 	return slices.Contains([]string{
-		adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeGuestCountChanged, adapter.TypeCapacityChanged,
-		adapter.TypeSetupChanged, adapter.TypeEventDetails, adapter.TypeBookingConfirmed, adapter.TypeBookingUpdated,
+		event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeGuestCountChanged, event.TypeCapacityChanged,
+		event.TypeSetupChanged, event.TypeEventDetails, event.TypeBookingConfirmed, event.TypeBookingUpdated,
 	}, name)
 }
 
 // isUpdate reports whether a built-in type changes a wedding.
 func isUpdate(name string) bool {
-	return hasFactFields(name) || name == adapter.TypeWeddingCancelled || name == adapter.TypeBookingCancelled
+	return hasFactFields(name) || name == event.TypeWeddingCancelled || name == event.TypeBookingCancelled
 }
 
 // StatesFacts reports whether a type is a built-in update of a wedding, or has been declared to state facts.

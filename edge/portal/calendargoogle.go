@@ -183,8 +183,8 @@ func (v *visit) connectGoogle() error {
 // calendarPreferences selects the events that can change an entry.
 func calendarPreferences() preferences {
 	return preferences{Types: []string{
-		adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeEventDetails,
-		adapter.TypeBookingConfirmed, adapter.TypeBookingUpdated, adapter.TypeBookingCancelled,
+		event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeWeddingCancelled, event.TypeEventDetails,
+		event.TypeBookingConfirmed, event.TypeBookingUpdated, event.TypeBookingCancelled,
 	}}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -20,7 +21,7 @@ const (
 // mailbox returns the working email address of the link's supplier. Its Contact is empty if she has none, or is not a supplier.
 func (l *link) mailbox() wedding.Method {
 	at := slices.IndexFunc(l.methods, func(m wedding.Method) bool {
-		return adapter.ReachByKind(m.Kind).Address == adapter.AddressEmail && m.Unreachable == ""
+		return adapter.ReachByKind(m.Kind).Address == event.AddressEmail && m.Unreachable == ""
 	})
 	if at < 0 || len(l.wedding.ParticipantsOf(l.person)) == 0 {
 		return wedding.Method{}

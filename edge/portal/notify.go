@@ -259,7 +259,7 @@ func (l lang) contactName(vendor string) string {
 }
 
 func (l lang) reachName(reach adapter.Reach) string {
-	if reach.Address == adapter.AddressEmail {
+	if reach.Address == event.AddressEmail {
 		return l.say("Email")
 	}
 	return reach.Name

@@ -11,12 +11,13 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import (
 	"cmp"
+	"slices"
+	"time"
+
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/signs"
-	"slices"
-	"time"
 )
 
 func contactsPage(v *visit, all []contact, unmapped map[string]bool, accounts []account, waiting pendingContact, form contactForm) templ.Component {
@@ -1453,7 +1454,7 @@ func frequency(name, value string, chosen bool) templ.Component {
 
 // keyboard returns the inputmode of the address field for a vendor.
 func keyboard(a account) string {
-	if a.Address == adapter.AddressPhone {
+	if a.Address == event.AddressPhone {
 		return "tel"
 	}
 	return "email"

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
@@ -147,7 +146,7 @@ func (v *visit) sentList(all []api.Integration) (list []update, next string, err
 
 // mattersSkipped reports whether the guest should see a delivery although it was skipped.
 func mattersSkipped(kind, reason string) bool {
-	cancels := kind == adapter.TypeWeddingCancelled || kind == adapter.TypeBookingCancelled
+	cancels := kind == event.TypeWeddingCancelled || kind == event.TypeBookingCancelled
 	return reason == event.ReasonDigested || reason == event.ReasonUnsupported && cancels
 }
 

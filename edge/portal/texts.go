@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -52,16 +51,16 @@ type topic struct{ kind, name, example string }
 // topics returns the built-in event types that guests can choose from.
 func (l lang) topics() []topic {
 	return []topic{
-		{adapter.TypeTimelineUpdated, l.say("Schedule changed"), l.say("The ceremony starts at 16:00 instead of 15:00.")},
-		{adapter.TypeWeddingDateChanged, l.say("Wedding date changed"), l.say("The wedding moves from 20 June to 5 September.")},
-		{adapter.TypeWeddingCancelled, l.say("Wedding cancelled"), l.say("Amélie & Jonas have cancelled their wedding on 20 June.")},
-		{adapter.TypeGuestCountChanged, l.say("Guest count changed"), l.say("There will be 118 guests instead of 124.")},
-		{adapter.TypeBookingConfirmed, l.say("Booking confirmed"), l.say("The booking for 20 June is confirmed.")},
-		{adapter.TypeBookingUpdated, l.say("Booking changed"), l.say("The booking now runs until midnight.")},
-		{adapter.TypeBookingCancelled, l.say("Booking cancelled"), l.say("The booking for 20 June has been cancelled.")},
-		{adapter.TypeCapacityChanged, l.say("Venue capacity changed"), l.say("The Orangerie seats 110 guests instead of 140.")},
-		{adapter.TypeSetupChanged, l.say("Venue layout changed"), l.say("Twelve round tables, dance floor by the east door.")},
-		{adapter.TypeClientMessage, l.say("New message"), l.say("“Could we take the group photos before the champagne?”")},
+		{event.TypeTimelineUpdated, l.say("Schedule changed"), l.say("The ceremony starts at 16:00 instead of 15:00.")},
+		{event.TypeWeddingDateChanged, l.say("Wedding date changed"), l.say("The wedding moves from 20 June to 5 September.")},
+		{event.TypeWeddingCancelled, l.say("Wedding cancelled"), l.say("Amélie & Jonas have cancelled their wedding on 20 June.")},
+		{event.TypeGuestCountChanged, l.say("Guest count changed"), l.say("There will be 118 guests instead of 124.")},
+		{event.TypeBookingConfirmed, l.say("Booking confirmed"), l.say("The booking for 20 June is confirmed.")},
+		{event.TypeBookingUpdated, l.say("Booking changed"), l.say("The booking now runs until midnight.")},
+		{event.TypeBookingCancelled, l.say("Booking cancelled"), l.say("The booking for 20 June has been cancelled.")},
+		{event.TypeCapacityChanged, l.say("Venue capacity changed"), l.say("The Orangerie seats 110 guests instead of 140.")},
+		{event.TypeSetupChanged, l.say("Venue layout changed"), l.say("Twelve round tables, dance floor by the east door.")},
+		{event.TypeClientMessage, l.say("New message"), l.say("“Could we take the group photos before the champagne?”")},
 	}
 }
 

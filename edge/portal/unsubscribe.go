@@ -35,7 +35,7 @@ func (l *link) subscriptions(tag uint64) (all []subscription) {
 	}
 	for _, m := range methods {
 		own := wedding.MailboxTag(m.Contact)
-		if adapter.ReachByKind(m.Kind).Address != adapter.AddressEmail || tag != 0 && own != tag {
+		if adapter.ReachByKind(m.Kind).Address != event.AddressEmail || tag != 0 && own != tag {
 			continue
 		}
 		at := slices.IndexFunc(all, func(s subscription) bool { return s.tag == own })

@@ -51,13 +51,13 @@ func (o only) Find(id string) (webhook.Party, bool) {
 	}, true
 }
 
-func message(id, payload string) adapter.Message {
-	return adapter.Message{ID: id, Type: "guest_count.changed", Payload: json.RawMessage(payload)}
+func message(id, payload string) event.Message {
+	return event.Message{ID: id, Type: "guest_count.changed", Payload: json.RawMessage(payload)}
 }
 
 func TestBatch(t *testing.T) {
 	t.Parallel()
-	s := &scripted{window: time.Minute, reception: adapter.Reception{Messages: []adapter.Message{
+	s := &scripted{window: time.Minute, reception: adapter.Reception{Messages: []event.Message{
 		message("m1", `{"coupleId":"c1"}`), message("m2", `{}`), message("", `{"coupleId":4711}`), message("m4", `{"coupleId":true}`),
 	}}}
 	n := scriptedNode(t, s)
@@ -95,7 +95,7 @@ func TestBatch(t *testing.T) {
 // A webhook at the message limit is accepted. One above it produces no events.
 func TestTooManyMessages(t *testing.T) {
 	t.Parallel()
-	s := &scripted{reception: adapter.Reception{Messages: make([]adapter.Message, 1001)}}
+	s := &scripted{reception: adapter.Reception{Messages: make([]event.Message, 1001)}}
 	for i := range s.reception.Messages {
 		s.reception.Messages[i] = message(fmt.Sprint(i), `{"coupleId":"c1"}`)
 	}
@@ -130,7 +130,7 @@ func TestReplies(t *testing.T) {
 
 func TestLogFailure(t *testing.T) {
 	t.Parallel()
-	s := &scripted{reception: adapter.Reception{Messages: []adapter.Message{message("m1", `{"coupleId":"c1"}`), message("m2", `{"coupleId":"c1"}`)}}}
+	s := &scripted{reception: adapter.Reception{Messages: []event.Message{message("m1", `{"coupleId":"c1"}`), message("m2", `{"coupleId":"c1"}`)}}}
 	n := scriptedNode(t, s)
 	publish, calls := n.publish, 0
 	n.publish = func(ctx context.Context, d ingest.Draft) (ingest.Receipt, error) {

@@ -63,11 +63,11 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 			return nil, err
 		}
 	}
-	m := adapter.Message{Type: ev.Type, Payload: ev.Payload, OccurredAt: ev.at}
+	m := event.Message{Type: ev.Type, Payload: ev.Payload, OccurredAt: ev.at}
 	if strings.HasPrefix(id, signatureID) { // it is used once, whatever the rest of the body says
 		m.ID = id
 	}
-	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: adapter.Reception{Messages: []adapter.Message{m}}})
+	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: adapter.Reception{Messages: []event.Message{m}}})
 }
 
 // signatureID begins the ID of an event that is signed only in its body.

@@ -245,7 +245,7 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 }
 
 // store publishes a message unless it is withheld, and then lets it have its other effects.
-func (h *Handler) store(ctx context.Context, m *adapter.Message, d ingest.Draft) (receipt ingest.Receipt, err error) {
+func (h *Handler) store(ctx context.Context, m *event.Message, d ingest.Draft) (receipt ingest.Receipt, err error) {
 	var withheld *event.Event
 	switch p, ok := h.cfg.Publisher.(preparer); {
 	case !ok && m.Withheld:

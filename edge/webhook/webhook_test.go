@@ -367,7 +367,7 @@ func TestMessagesCarryTheirWedding(t *testing.T) {
 		{"supplier:messages:42", `{"text":"hello","coupleId":"c9"}`, "c9", nil},
 		{"supplier:messages:42", `{"text":"hello"}`, "", nil},
 	} {
-		s.reception.Messages = []adapter.Message{message("", c.payload)}
+		s.reception.Messages = []event.Message{message("", c.payload)}
 		n := start(t, func(cfg *webhook.Config) {
 			cfg.Directory = found{webhook.Party{
 				Integration: event.Integration{ID: "venue", Vendor: "venuemaster", Channel: c.channel, Owner: c.owner},

@@ -3,14 +3,13 @@ package webhook
 import (
 	"cmp"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
 // weddingOf returns the wedding that a message is about, so that exports and erasures find the event. It uses
 // the ID from the vendor or the payload first, then the integration's owner, then the channel. It returns "" if
 // the ID is to be taken from the payload.
-func weddingOf(in event.Integration, channel string, m *adapter.Message) string {
+func weddingOf(in event.Integration, channel string, m *event.Message) string {
 	var ids struct {
 		WeddingID any `json:"weddingId"`
 		CoupleID  any `json:"coupleId"`

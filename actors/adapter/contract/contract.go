@@ -3,7 +3,6 @@
 package contract
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -109,28 +108,14 @@ type Inbound struct {
 // Reception is a decoded webhook.
 type Reception struct {
 	Reply    []byte // the body of a 200 response, such as a challenge; if nil, the server sends its usual 202
-	Messages []Message
+	Messages []event.Message
 	Signals  []Signal
 	// Ignored says why a valid webhook has no messages, if its type is unknown. Values from the webhook are quoted.
 	Ignored string
 }
 
-// Message becomes an event on the integration's channel.
-type Message struct {
-	ID         string // the vendor's message ID, for deduplication; if empty, the webhook's ID is used
-	Body       []byte // the message as it was sent, if the vendor may use its ID again for a different message
-	Type       string // event type
-	Payload    json.RawMessage
-	OccurredAt time.Time // zero means now
-	WeddingID  string
-	Err        error // a *DecodeError if this message is unreadable; the other messages are still processed
-
-	// An adapter does not set the remaining fields.
-	Repeats  map[string]event.Stamp // see event.Intent
-	Withheld bool                   // only the message's ID is stored, and its event is not published
-	// Stored, if it is set, runs after the message has been stored, unless it is a duplicate. It gets the event of a withheld message.
-	Stored func(context.Context, *event.Event) error
-}
+// AnyType in Description.Receives matches every event type.
+const AnyType = "*"
 
 // Description describes a vendor. It is shown to admins and drives forms, validation and tests.
 type Description struct {

@@ -2,10 +2,14 @@ package contract
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
+
+// ErrUntestable means that the integration has no external vendor, has no sample to test with, or cannot encode it.
+var ErrUntestable = errors.New("actors: cannot send a test message")
 
 // Doer performs a call and blocks until it finishes or ctx is done. The result is never nil. Every adapter's
 // calls go through a Doer, which restricts the addresses they can reach.

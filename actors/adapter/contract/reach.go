@@ -11,27 +11,17 @@ import (
 // Reach declares that a vendor sends messages to people, and how it addresses them. The zero Reach describes a system,
 // which is never asked to confirm or reminded. All vendors of one category must declare the same Reach.
 type Reach struct {
-	Kind    string      // identifies the contact method in the API and in stored data, such as "sms"
-	Name    string      // the method's name on pages, such as "SMS"
-	Address AddressKind // the format of a recipient's address
-	Setting string      // the setting that holds an integration's own recipient, such as "to"
-	Rank    int         // reminders try the lowest rank first
+	Kind    string            // identifies the contact method in the API and in stored data, such as "sms"
+	Name    string            // the method's name on pages, such as "SMS"
+	Address event.AddressKind // the format of a recipient's address
+	Setting string            // the setting that holds an integration's own recipient, such as "to"
+	Rank    int               // reminders try the lowest rank first
 	// Weddings is the most weddings that one message can cover with their details and links. 0 means 1.
 	Weddings int
 	// Resumes is true if a recipient who has opted out can opt in again by sending START. Only then is the address
 	// marked when the vendor rejects a message with event.ReasonOptedOut.
 	Resumes bool
 }
-
-// AddressKind is the format of a person's address.
-type AddressKind string
-
-// The kinds of addresses.
-const (
-	AddressEmail   AddressKind = "email"
-	AddressPhone   AddressKind = "phone"
-	AddressChannel AddressKind = "channel" // a name or ID that has a meaning only at the vendor, such as a Slack channel
-)
 
 // Personal reports whether the messages go to a person rather than a system.
 func (r Reach) Personal() bool { return r.Kind != "" }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -74,22 +73,22 @@ func affectsCalendar(ev *event.Event, p payload.Object) bool {
 		return true
 	}
 	switch ev.Type {
-	case contract.TypeWeddingCancelled:
+	case event.TypeWeddingCancelled:
 		return w.Cancelled
-	case contract.TypeBookingCancelled:
+	case event.TypeBookingCancelled:
 		return w.Withdrawn
 	}
 	if w.Sheet != nil && w.Sheet.Listed && len(w.Sheet.Days) > 0 { // even unchanged hours must replace earlier ones in a digest
 		return true
 	}
 	switch ev.Type {
-	case contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed: // they can restore a cancelled entry
+	case event.TypeWeddingDateChanged, event.TypeBookingConfirmed: // they can restore a cancelled entry
 		return true
 	case event.WeddingUpdate:
 		return w.Occasion != event.Difference || slices.ContainsFunc(w.Changes, func(c event.FactChange) bool {
 			return strings.HasPrefix(c.Fact, "booking:") || slices.Contains([]string{"status", "couple", "start", "date", "end", "place", "room", "address"}, c.Fact)
 		})
-	case contract.TypeTimelineUpdated, contract.TypeBookingUpdated, contract.TypeEventDetails:
+	case event.TypeTimelineUpdated, event.TypeBookingUpdated, event.TypeEventDetails:
 		if slices.ContainsFunc([]string{payload.CeremonyTime, payload.EndTime, payload.Venue, payload.Room}, p.Has) {
 			return true
 		}

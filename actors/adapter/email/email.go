@@ -50,10 +50,10 @@ func describe() contract.Description {
 		Name:     "E-mail",
 		Icon:     contract.Icon{Color: "#3b6fd4", Picture: "M4 6.500h16v11H4zM4 7l8 6 8-6"},
 		Category: event.EmailService,
-		Reach:    contract.Reach{Kind: "email", Name: "Email", Address: contract.AddressEmail, Setting: "to", Rank: 10, Weddings: 25},
+		Reach:    contract.Reach{Kind: "email", Name: "Email", Address: event.AddressEmail, Setting: "to", Rank: 10, Weddings: 25},
 		Documented: "SMTP in RFC 5321, reply codes in RFC 5321 4.2 and RFC 3463, invitations in RFC 5545, " +
 			"5546 and 6047; any mail server.",
-		Receives: []string{contract.TypeDeliveryStatus},
+		Receives: []string{event.TypeDeliveryStatus},
 		Settings: slices.Concat([]contract.Field{
 			{Name: "host", Label: "SMTP server", Required: true, Example: "smtp.example.com", Help: "the host name of the outgoing mail server"},
 			{Name: "port", Label: "Port", Default: "587", Help: "usually 587 for starttls and 465 for implicit TLS"},

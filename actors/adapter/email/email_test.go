@@ -89,7 +89,7 @@ func TestSMTPReplies(t *testing.T) {
 func TestEmailInvitation(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "email")
-	first := adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated)
+	first := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	m := adaptertest.MailOf(t, conn, first)
 	for name, want := range map[string]string{
 		"METHOD": "REQUEST", "UID": "wedding-cpl_7Qm2x@wedsync", "SEQUENCE": "782574452", "STATUS": "CONFIRMED",
@@ -126,7 +126,7 @@ func TestEmailInvitationUID(t *testing.T) {
 		t.Fatal(err)
 	}
 	settings, secrets := adaptertest.ValidConfig("email")
-	ev := adaptertest.SampleOf(t, "email", contract.TypeWeddingDateChanged)
+	ev := adaptertest.SampleOf(t, "email", event.TypeWeddingDateChanged)
 	for _, c := range []struct {
 		id      string
 		created time.Time
@@ -154,7 +154,7 @@ func TestEmailInvitationUID(t *testing.T) {
 func TestEmailAllDay(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "email")
-	ev := adaptertest.SampleOf(t, "email", contract.TypeBookingConfirmed)
+	ev := adaptertest.SampleOf(t, "email", event.TypeBookingConfirmed)
 	for _, c := range []struct{ start, end, from, to string }{
 		{"2026-08-31", "", "20260831", "20260901"},
 		{"2026-08-28", "2026-08-30", "20260828", "20260831"},
@@ -170,14 +170,14 @@ func TestEmailAllDay(t *testing.T) {
 func TestEmailCancel(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "email")
-	ev := adaptertest.SampleOf(t, "email", contract.TypeWeddingCancelled)
+	ev := adaptertest.SampleOf(t, "email", event.TypeWeddingCancelled)
 	m := adaptertest.MailOf(t, conn, ev)
 	if m.CalMethod != "CANCEL" || adaptertest.Property(m, "METHOD") != "CANCEL" || adaptertest.Property(m, "STATUS") != "CANCELLED" || adaptertest.Property(m, "UID") != "wedding-cpl_7Qm2x@wedsync" {
 		t.Errorf("calendar %s", m.Calendar)
 	}
-	booking := adaptertest.SampleOf(t, "email", contract.TypeBookingConfirmed)
+	booking := adaptertest.SampleOf(t, "email", event.TypeBookingConfirmed)
 	entered := adaptertest.Property(adaptertest.MailOf(t, conn, booking), "UID")
-	booking.Type = contract.TypeBookingCancelled
+	booking.Type = event.TypeBookingCancelled
 	if gone := adaptertest.MailOf(t, conn, booking); gone.CalMethod != "CANCEL" || adaptertest.Property(gone, "UID") != entered {
 		t.Errorf("a cancelled booking does not withdraw what its confirmation entered: %s", gone.Calendar)
 	}
@@ -190,11 +190,11 @@ func TestEmailCancel(t *testing.T) {
 func TestEmailWithoutInvitation(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "email")
-	guests := adaptertest.SampleOf(t, "email", contract.TypeGuestCountChanged)
+	guests := adaptertest.SampleOf(t, "email", event.TypeGuestCountChanged)
 	if m := adaptertest.MailOf(t, conn, guests); m.Calendar != "" || m.CalMethod != "" {
 		t.Errorf("a guest count carries %s", m.Calendar)
 	}
-	timeline := adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated)
+	timeline := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	if m := adaptertest.MailOf(t, conn, adaptertest.WithPayload(t, timeline, map[string]any{"ceremonyTime": nil})); m.Calendar != "" {
 		t.Errorf("a timeline without a time carries %s", m.Calendar)
 	}
@@ -208,8 +208,8 @@ func TestEmailWithoutInvitation(t *testing.T) {
 func TestEmailEncodeErrors(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "email")
-	timeline := adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated)
-	moved := adaptertest.SampleOf(t, "email", contract.TypeWeddingDateChanged)
+	timeline := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
+	moved := adaptertest.SampleOf(t, "email", event.TypeWeddingDateChanged)
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, moved, map[string]any{"ceremonyTime": "in May"}), "ceremonyTime")
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, timeline, map[string]any{"ceremonyTime": "at four"}), "ceremonyTime")
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, timeline, map[string]any{"endTime": "late"}), "endTime")
@@ -226,7 +226,7 @@ func TestEmailPreventsInjection(t *testing.T) {
 	evil := "x\r\nBcc: all@example.com\r\n<script>alert(1)</script>;END:VEVENT,\u2028"
 	in := event.Integration{Settings: json.RawMessage(`{"host":"h","from":"\"W;X:Y, \\\"Z\\\"\" <w@example.com>","to":"a@example.com"}`)}
 	conn := adaptertest.Connect(t, "email", string(in.Settings), nil)
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated), map[string]any{
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated), map[string]any{
 		"coupleName": evil, "venue": evil, "notes": evil, "schedule": []string{evil}, "reason": evil,
 	})
 	m := adaptertest.MailOf(t, conn, ev)
@@ -321,7 +321,7 @@ func TestEmailSignIn(t *testing.T) {
 func TestEmailDate(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "email")
-	body, err := conn.Encode(adaptertest.SampleOf(t, "email", contract.TypeGuestCountChanged))
+	body, err := conn.Encode(adaptertest.SampleOf(t, "email", event.TypeGuestCountChanged))
 	if err != nil {
 		t.Fatal(err)
 	}

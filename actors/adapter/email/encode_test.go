@@ -4,14 +4,14 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // TestNotice renders an event whose type no adapter knows.
 func TestNotice(t *testing.T) {
 	t.Parallel()
-	ev := adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated)
+	ev := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	other := *ev
 	other.Type = "cake.layers_changed"
 	other.Payload = json.RawMessage(`{

@@ -276,5 +276,5 @@ func (in *mailReception) add(r mailReport) {
 		p.Status, p.Reason, p.Errors = string(event.ReceiptFailed), r.outcome, []protocol.StatusError{{Code: 550, Detail: protocol.Detail(r.detail)}}
 	}
 	p.Refer(text)
-	in.Messages = append(in.Messages, contract.Message{ID: id, Type: contract.TypeDeliveryStatus, Payload: payload.MustJSON(p)})
+	in.Messages = append(in.Messages, event.Message{ID: id, Type: event.TypeDeliveryStatus, Payload: payload.MustJSON(p)})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -105,7 +106,7 @@ func FuzzDecodeEmail(f *testing.F) {
 			t.Fatalf("%T: %v", err, err)
 		}
 		for _, m := range got.Messages {
-			if m.Err != nil || m.Type != contract.TypeDeliveryStatus || !json.Valid(m.Payload) {
+			if m.Err != nil || m.Type != event.TypeDeliveryStatus || !json.Valid(m.Payload) {
 				t.Fatalf("message %+v", m)
 			}
 		}

@@ -51,8 +51,8 @@ func invite(ev *event.Event, n *rendering.Message, p payload.Object) (*invitatio
 	case ev.Test:
 		return nil, nil
 	case w == nil && required:
-		return newInvitation(ev, n, p, ev.Type == contract.TypeWeddingCancelled || ev.Type == contract.TypeBookingCancelled)
-	case w == nil && ev.Type == contract.TypeWeddingDateChanged:
+		return newInvitation(ev, n, p, ev.Type == event.TypeWeddingCancelled || ev.Type == event.TypeBookingCancelled)
+	case w == nil && ev.Type == event.TypeWeddingDateChanged:
 		return inviteWithoutTime(ev, n, p), nil
 	case w == nil || !affectsCalendar(ev, p):
 		return nil, nil
@@ -71,11 +71,11 @@ func invite(ev *event.Event, n *rendering.Message, p payload.Object) (*invitatio
 // requiresInvitation reports whether an event needs an invitation even if nothing else is known about its wedding.
 func requiresInvitation(ev *event.Event, p payload.Object) bool {
 	switch ev.Type {
-	case contract.TypeWeddingCancelled:
+	case event.TypeWeddingCancelled:
 		return true
-	case contract.TypeBookingCancelled: // withdraws the entry that booking.confirmed created
+	case event.TypeBookingCancelled: // withdraws the entry that booking.confirmed created
 		return rendering.WeddingOf(ev, p) != ""
-	case contract.TypeTimelineUpdated, contract.TypeBookingConfirmed, contract.TypeWeddingDateChanged:
+	case event.TypeTimelineUpdated, event.TypeBookingConfirmed, event.TypeWeddingDateChanged:
 		return p.Has(payload.CeremonyTime)
 	}
 	return false

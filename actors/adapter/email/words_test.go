@@ -212,7 +212,7 @@ func TestOnlyAReplyToOurOwnMailIsDirect(t *testing.T) {
 func TestOnlyMailsAboutWeddingsAreSealed(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "email")
-	code := adaptertest.MailOf(t, conn, &event.Event{ID: "e1", Type: contract.TypeAddressCode, AcceptedAt: time.Unix(1, 0), Payload: []byte(`{"code":"482913"}`)})
+	code := adaptertest.MailOf(t, conn, &event.Event{ID: "e1", Type: event.TypeAddressCode, AcceptedAt: time.Unix(1, 0), Payload: []byte(`{"code":"482913"}`)})
 	if strings.Contains(code.MessageID, "q-") {
 		t.Errorf("a verification code has the Message-ID %s", code.MessageID)
 	}

@@ -58,7 +58,7 @@ func init() {
 		// An attempt makes about three requests, and Google's default quota is 600 a minute for each user. An owner may take
 		// weeks to connect again.
 		Limits:  event.Limits{MaxInFlight: 1, PerSecond: 2, Burst: 20, ParkLimit: event.Duration(30 * 24 * time.Hour)},
-		Samples: sample.Events(contract.TypeTimelineUpdated),
+		Samples: sample.Events(event.TypeTimelineUpdated),
 	}})
 }
 
@@ -92,8 +92,8 @@ type conn struct {
 }
 
 var (
-	_ contract.Calendar = (*conn)(nil)
-	_ record.Writer     = (*conn)(nil)
+	_ contract.Calendar     = (*conn)(nil)
+	_ contract.RecordWriter = (*conn)(nil)
 )
 
 // UseClient implements contract.Calendar.
@@ -229,10 +229,10 @@ var format = record.Format{Facts: []string{
 	record.FactSchedule, record.FactStatus,
 }}
 
-// Format implements record.Writer.
+// Format implements contract.RecordWriter.
 func (c *conn) Format() *record.Format { return &format }
 
-// CallFor implements record.Writer. A wedding that the calendar's owner has left loses its entries.
+// CallFor implements contract.RecordWriter. A wedding that the calendar's owner has left loses its entries.
 func (c *conn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (_ *event.Call, err error) {
 	if !w.Sheet.ShapesCalendar() {
 		w.Omitted[record.FactSchedule] = record.ReasonNoField

@@ -53,7 +53,7 @@ func TestSlackSizes(t *testing.T) {
 		entries[i] = map[string]any{"time": "10:00", "title": long[:1000]}
 	}
 	fields["schedule"] = entries
-	m := slackMessage(t, adaptertest.WithPayload(t, adaptertest.SampleOf(t, "slack", contract.TypeTimelineUpdated), fields))
+	m := slackMessage(t, adaptertest.WithPayload(t, adaptertest.SampleOf(t, "slack", event.TypeTimelineUpdated), fields))
 	if len(m.Blocks) > 50 || len(m.Blocks) < 6 {
 		t.Errorf("%d blocks", len(m.Blocks))
 	}
@@ -96,7 +96,7 @@ func TestSlackSizes(t *testing.T) {
 
 func TestSlackText(t *testing.T) {
 	t.Parallel()
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "slack", contract.TypeCapacityChanged), map[string]any{
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "slack", event.TypeCapacityChanged), map[string]any{
 		"coupleName": "<!channel> & co", "reason": "<https://evil.example|click>", "notes": "@here",
 	})
 	ev.ID = strings.Repeat("i", 300)

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // Slack's Events API retries immediately, after one minute and after five. With "delayed events" enabled, it
@@ -133,7 +134,7 @@ func slackIgnored(kind string) contract.Reception {
 func (e *slackEnvelope) messages() (contract.Reception, error) {
 	var ev slackEvent
 	err := json.Unmarshal(e.Event, &ev) // it reads the type even if other fields have another shape
-	m, fields := contract.Message{OccurredAt: protocol.UnixTime(e.EventTime)}, map[string]any{"vendor": "slack", "team": e.TeamID}
+	m, fields := event.Message{OccurredAt: protocol.UnixTime(e.EventTime)}, map[string]any{"vendor": "slack", "team": e.TeamID}
 	switch {
 	case !slices.Contains([]string{"", "message", "app_mention", "reaction_added"}, ev.Type):
 		return slackIgnored(ev.Type), nil
@@ -145,7 +146,7 @@ func (e *slackEnvelope) messages() (contract.Reception, error) {
 	case e.EventID == "":
 		err = &contract.DecodeError{Field: "event_id", Reason: "is missing"}
 	default:
-		m.Type, m.ID = contract.TypeReactionReceived, e.EventID
+		m.Type, m.ID = event.TypeReactionReceived, e.EventID
 		fields["from"], fields["channel"], fields["messageId"], fields["reaction"] = ev.User, ev.Item.Channel, ev.Item.TS, ev.Reaction
 	}
 	if err != nil {
@@ -155,18 +156,18 @@ func (e *slackEnvelope) messages() (contract.Reception, error) {
 		return contract.Reception{Reply: []byte{}}, nil
 	}
 	m.Payload = protocol.WithoutTokens(payload.MustJSON(fields))
-	return contract.Reception{Messages: []contract.Message{m}, Signals: e.replies(&ev, &m)}, nil
+	return contract.Reception{Messages: []event.Message{m}, Signals: e.replies(&ev, &m)}, nil
 }
 
 // subject returns the event type, and the message that the event is about. The type is "" if no user's message is
 // affected. Slack also reports a change when it adds a link's preview or counts a reply.
 func (ev *slackEvent) subject() (string, *slackPost) {
-	kind, post := contract.TypeMessageReceived, &ev.slackPost
+	kind, post := event.TypeMessageReceived, &ev.slackPost
 	switch {
 	case ev.Subtype == "message_deleted", ev.Message.Subtype == "tombstone": // a tombstone keeps the place of a thread
-		kind, post = contract.TypeMessageDeleted, &ev.Previous
+		kind, post = event.TypeMessageDeleted, &ev.Previous
 	case ev.Subtype == "message_changed" && (ev.Message.Text != ev.Previous.Text || !slices.Equal(ev.Message.Files, ev.Previous.Files)):
-		kind, post = contract.TypeMessageEdited, &ev.Message
+		kind, post = event.TypeMessageEdited, &ev.Message
 	}
 	if !post.byUser() {
 		return "", nil
@@ -175,7 +176,7 @@ func (ev *slackEvent) subject() (string, *slackPost) {
 }
 
 // readMessage fills in m and the fields of its payload. It leaves m.Type empty if there is nothing to publish.
-func (ev *slackEvent) readMessage(m *contract.Message, fields map[string]any) error {
+func (ev *slackEvent) readMessage(m *event.Message, fields map[string]any) error {
 	kind, post := ev.subject()
 	if kind == "" {
 		return nil
@@ -185,14 +186,14 @@ func (ev *slackEvent) readMessage(m *contract.Message, fields map[string]any) er
 	}
 	// Slack sends a mention as both event types. The shared ID deduplicates them.
 	m.Type, m.ID, m.OccurredAt = kind, ev.Channel+":"+ev.TS, slackTime(ev.TS, m.OccurredAt)
-	if kind != contract.TypeMessageReceived {
+	if kind != event.TypeMessageReceived {
 		m.ID += ":" + kind
 	}
 	fields["from"], fields["channel"], fields["messageId"] = post.User, ev.Channel, post.TS
 	if post.ThreadTS != "" {
 		fields["threadId"] = post.ThreadTS
 	}
-	if kind == contract.TypeMessageDeleted {
+	if kind == event.TypeMessageDeleted {
 		return nil
 	}
 	fields["text"] = slackPlain(post.Text)

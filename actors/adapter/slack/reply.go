@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // slackQuotation matches a quoted line.
@@ -26,9 +27,9 @@ func (e *slackEnvelope) ours(author string) bool {
 
 // replies returns a signal if the event m is addressed to wedsync: a reaction or a reply to one of its messages, a
 // mention or a direct message. What people say to each other in a channel is none of the planner's business.
-func (e *slackEnvelope) replies(ev *slackEvent, m *contract.Message) []contract.Signal {
+func (e *slackEnvelope) replies(ev *slackEvent, m *event.Message) []contract.Signal {
 	s := contract.Signal{ID: m.ID, Kind: contract.SignalReply, At: m.OccurredAt}
-	if m.Type == contract.TypeReactionReceived {
+	if m.Type == event.TypeReactionReceived {
 		if !e.ours(ev.ItemUser) {
 			return nil
 		}
@@ -38,13 +39,13 @@ func (e *slackEnvelope) replies(ev *slackEvent, m *contract.Message) []contract.
 	_, post := ev.subject()
 	inThread := post.ThreadTS != "" && post.ThreadTS != post.TS && e.ours(post.ParentUser)
 	forOthers := !inThread && ev.Type != "app_mention" && ev.ChannelType != "im"
-	if m.Type == contract.TypeMessageDeleted || forOthers {
+	if m.Type == event.TypeMessageDeleted || forOthers {
 		return nil
 	}
 	text := slackPlain(post.Text)
 	s.Address, s.By, s.Token = slackAddress(ev.Channel, post.User), post.User, protocol.TokenIn(text)
 	s.Text = cmp.Or(protocol.Words(slackQuotation.ReplaceAllString(text, ""), post.attachments()), "[quotation]")
-	if m.Type == contract.TypeMessageEdited {
+	if m.Type == event.TypeMessageEdited {
 		s.Text = "[edited] " + s.Text
 	}
 	return []contract.Signal{s}

@@ -39,10 +39,10 @@ func describe() contract.Description {
 		Name:     "Slack",
 		Icon:     contract.Icon{Color: "#c9417f", Picture: "M3.500 4h11v8H9l-3 3v-3H3.500zM17 8.500h3.500v8H18v3l-3-3h-4v-1"},
 		Category: event.SlackNotifications,
-		Reach:    contract.Reach{Kind: "slack", Name: "Slack", Address: contract.AddressChannel, Setting: "channel", Rank: 40, Weddings: 7},
+		Reach:    contract.Reach{Kind: "slack", Name: "Slack", Address: event.AddressChannel, Setting: "channel", Rank: 40, Weddings: 7},
 		Documented: "Everything, at docs.slack.dev: incoming webhooks, chat.postMessage, Block Kit, " +
 			"the Events API and request signing.",
-		Receives: []string{contract.TypeMessageReceived, contract.TypeMessageEdited, contract.TypeMessageDeleted, contract.TypeReactionReceived},
+		Receives: []string{event.TypeMessageReceived, event.TypeMessageEdited, event.TypeMessageDeleted, event.TypeReactionReceived},
 		Settings: []contract.Field{
 			{Name: "channel", Seldom: true, Label: "Channel ID", Example: "C024BE91L", Help: "the channel to post to when using a bot token; an incoming webhook has a fixed channel"},
 			rendering.LanguageField(),

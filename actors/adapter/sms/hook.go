@@ -155,7 +155,7 @@ func (c *smsConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 		p.Kind = "media"
 	}
 	got.Signals = p.signals(form)
-	got.Messages = []contract.Message{{ID: id, Type: contract.TypeMessageReceived, Payload: protocol.WithoutTokens(payload.MustJSON(p))}}
+	got.Messages = []event.Message{{ID: id, Type: event.TypeMessageReceived, Payload: protocol.WithoutTokens(payload.MustJSON(p))}}
 	return got, nil
 }
 
@@ -172,7 +172,7 @@ func smsConsent(form payload.Object) contract.SignalKind {
 }
 
 // smsStatus returns a delivery.status message, or nothing for an intermediate status such as "queued".
-func smsStatus(id, status string, form payload.Object, called string) []contract.Message {
+func smsStatus(id, status string, form payload.Object, called string) []event.Message {
 	receipt := event.ReceiptStatus(status)
 	switch receipt {
 	case event.ReceiptSent, event.ReceiptDelivered, event.ReceiptRead, event.ReceiptFailed:
@@ -189,5 +189,5 @@ func smsStatus(id, status string, form payload.Object, called string) []contract
 	if values, err := url.ParseQuery(query); err == nil {
 		p.Refer(values.Get(smsReference))
 	}
-	return []contract.Message{{ID: id + ":" + status, Type: contract.TypeDeliveryStatus, Payload: payload.MustJSON(p)}}
+	return []event.Message{{ID: id + ":" + status, Type: event.TypeDeliveryStatus, Payload: payload.MustJSON(p)}}
 }

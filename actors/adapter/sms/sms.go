@@ -51,9 +51,9 @@ func describe() contract.Description {
 		Name:       "SMS (Twilio)",
 		Icon:       contract.Icon{Color: "#7d7a1c", Picture: "M7.500 3h9v18h-9zM11 18h2"},
 		Category:   event.SMSNotifications,
-		Reach:      contract.Reach{Kind: "sms", Name: "SMS", Address: contract.AddressPhone, Setting: "to", Rank: 30, Weddings: 4, Resumes: true},
+		Reach:      contract.Reach{Kind: "sms", Name: "SMS", Address: event.AddressPhone, Setting: "to", Rank: 30, Weddings: 4, Resumes: true},
 		Documented: "Everything, at twilio.com/docs: the Messages resource, error codes, webhooks and how they are signed.",
-		Receives:   []string{contract.TypeDeliveryStatus, contract.TypeMessageReceived},
+		Receives:   []string{event.TypeDeliveryStatus, event.TypeMessageReceived},
 		Settings: []contract.Field{
 			{Name: "account_sid", Label: "Account SID", Required: true, Example: "AC0123456789abcdef0123456789abcdef", Help: "shown on the home page of the Twilio Console"},
 			{Name: "from", Label: "Sender", Example: "+15557122661", Help: "one of the account's phone numbers, a short code or a sender name; enter either this or a messaging service"},

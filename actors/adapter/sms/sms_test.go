@@ -64,7 +64,7 @@ func TestSMSSenders(t *testing.T) {
 func TestSMSIsShort(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "sms")
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "sms", contract.TypeTimelineUpdated), map[string]any{"room": strings.Repeat("é", 250), "reason": "rain"})
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "sms", event.TypeTimelineUpdated), map[string]any{"room": strings.Repeat("é", 250), "reason": "rain"})
 	text := adaptertest.Encoded(t, conn, ev)["text"].(string)
 	if n := utf8.RuneCountInString(text); n > 320 || !strings.Contains(text, "é...\n") || !strings.Contains(text, "\nVenue: ") {
 		t.Errorf("%d characters: %s", n, text)
@@ -209,7 +209,7 @@ func TestSMSDatesStayInGSM(t *testing.T) {
 func TestFirstSMSNamesTheSenderAndSTOP(t *testing.T) {
 	t.Parallel()
 	const stop = "\nReply STOP to opt out."
-	code := &event.Event{Type: contract.TypeAddressCode, Payload: []byte(`{"code":"204060","from":"Fern & Fable","notes":"Enter it."}`)}
+	code := &event.Event{Type: event.TypeAddressCode, Payload: []byte(`{"code":"204060","from":"Fern & Fable","notes":"Enter it."}`)}
 	if text := adaptertest.Sent(t, adaptertest.Connected(t, "sms"), code); text != "Your code: 204060\n- Fern & Fable"+stop {
 		t.Errorf("the code: %s", text)
 	}

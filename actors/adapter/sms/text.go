@@ -8,7 +8,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
@@ -35,7 +34,7 @@ func (c *smsConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	if code := p.Scalar(payload.Code); ev.Type == contract.TypeAddressCode && code != "" { // one segment is enough
+	if code := p.Scalar(payload.Code); ev.Type == event.TypeAddressCode && code != "" { // one segment is enough
 		short := &rendering.Message{Words: n.Words, Title: n.Title + n.Words.Colon + plain.OneLine(code), First: true}
 		return c.text(short, cmp.Or(c.planner, plain.Shorten(plain.OneLine(p.Scalar(payload.From)), 60)))
 	}

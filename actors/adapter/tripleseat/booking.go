@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
-var _ record.Booking = (*tripleseatConn)(nil)
+var _ contract.Booking = (*tripleseatConn)(nil)
 
 const (
 	idPattern   = `^[0-9]{1,18}$`
@@ -32,7 +32,7 @@ func newFormat(eventID string) *record.Format {
 	}
 }
 
-// Format implements record.Writer.
+// Format implements contract.RecordWriter.
 func (c *tripleseatConn) Format() *record.Format { return c.format }
 
 // RecordOf returns the payload's venueEventId.
@@ -121,7 +121,7 @@ func (c *tripleseatConn) ExchangeFor(ctx context.Context, call *event.Call, w *r
 	case enteredByHand && e.isOnOtherDay(): // the ID may be mistyped
 		e.omit(record.ReasonOtherDay, c.format.Facts...)
 		return answer
-	case w.Status == record.Planned && typeOfStatus(string(found.Status)) == contract.TypeBookingCancelled:
+	case w.Status == record.Planned && typeOfStatus(string(found.Status)) == event.TypeBookingCancelled:
 		e.omit(record.ReasonReleased, record.FactStart, record.FactEnd, record.FactSetupTime, record.FactGuestCount)
 		return answer
 	}

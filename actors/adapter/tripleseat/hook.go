@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
@@ -106,14 +107,14 @@ func (c *tripleseatConn) DecodeChange(r *contract.Inbound) (_ contract.Reception
 	if at := tripleseatSetup(hook.Event["setup_time"], result[payload.CeremonyTime]); at != "" {
 		result[payload.SetupTime] = at
 	}
-	if kind == contract.TypeBookingUpdated {
+	if kind == event.TypeBookingUpdated {
 		kind = typeOfStatus(fmt.Sprint(result["status"]))
 	}
 	if c.coupleID != "" {
 		result[payload.CoupleID] = c.coupleID
 	}
 	stamp, _ := readTripleseatSignature(r.Header.Get(tripleseatSignature))
-	got.Messages = []contract.Message{{Type: kind, WeddingID: c.coupleID, Payload: payload.MustJSON(result), OccurredAt: protocol.SecondsText(stamp)}}
+	got.Messages = []event.Message{{Type: kind, WeddingID: c.coupleID, Payload: payload.MustJSON(result), OccurredAt: protocol.SecondsText(stamp)}}
 	return got, change, nil
 }
 
@@ -121,24 +122,24 @@ func (c *tripleseatConn) DecodeChange(r *contract.Inbound) (_ contract.Reception
 func typeOfStatus(status string) string {
 	switch strings.ToUpper(status) {
 	case "DEFINITE":
-		return contract.TypeBookingConfirmed
+		return event.TypeBookingConfirmed
 	case "LOST":
-		return contract.TypeBookingCancelled
+		return event.TypeBookingCancelled
 	}
-	return contract.TypeBookingUpdated
+	return event.TypeBookingUpdated
 }
 
 // changeOf says which facts the webhook for an event type may have changed. Every webhook has the whole event.
 func changeOf(kind string) record.Change {
 	hours := []string{record.FactStart, record.FactEnd, record.FactSetupTime}
 	switch kind {
-	case contract.TypeEventDetails:
+	case event.TypeEventDetails:
 		return record.Change{Created: true, Facts: append(hours, record.FactGuestCount, record.FactPlace, record.FactRoom)}
-	case contract.TypeWeddingDateChanged:
+	case event.TypeWeddingDateChanged:
 		return record.Change{Facts: hours}
-	case contract.TypeBookingCancelled:
+	case event.TypeBookingCancelled:
 		return record.Change{Deleted: true}
-	case contract.TypeGuestCountChanged:
+	case event.TypeGuestCountChanged:
 		return record.Change{Facts: []string{record.FactGuestCount}}
 	}
 	return record.Change{}
@@ -160,11 +161,11 @@ func tripleseatSetup(minutes json.RawMessage, start any) string {
 // trigger is not relevant to couples.
 func tripleseatRules(trigger string) (kind string, rules []convert.Rule) {
 	t := map[string]struct{ kind, need string }{
-		"DELETE_EVENT":              {contract.TypeBookingCancelled, ""},
-		"CREATE_EVENT":              {contract.TypeEventDetails, payload.CeremonyTime},
-		"STATUS_CHANGE_EVENT":       {contract.TypeBookingUpdated, "status"},
-		"CHANGE_EVENT_DATETIME":     {contract.TypeWeddingDateChanged, payload.CeremonyTime},
-		"CHANGE_EVENT_GUEST_COUNTS": {contract.TypeGuestCountChanged, payload.GuestCount},
+		"DELETE_EVENT":              {event.TypeBookingCancelled, ""},
+		"CREATE_EVENT":              {event.TypeEventDetails, payload.CeremonyTime},
+		"STATUS_CHANGE_EVENT":       {event.TypeBookingUpdated, "status"},
+		"CHANGE_EVENT_DATETIME":     {event.TypeWeddingDateChanged, payload.CeremonyTime},
+		"CHANGE_EVENT_GUEST_COUNTS": {event.TypeGuestCountChanged, payload.GuestCount},
 	}[trigger]
 	rules = []convert.Rule{
 		{Theirs: "id", Ours: payload.VenueEventID, Read: func(raw json.RawMessage) (any, string) { return readDigits(raw) }, Required: true},

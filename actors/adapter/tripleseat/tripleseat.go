@@ -36,8 +36,8 @@ var (
 )
 
 var sends = []string{
-	contract.TypeGuestCountChanged, contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails,
-	contract.TypeSetupChanged, contract.TypeWeddingCancelled, contract.TypeBookingCancelled, contract.TypeBookingConfirmed,
+	event.TypeGuestCountChanged, event.TypeWeddingDateChanged, event.TypeTimelineUpdated, event.TypeEventDetails,
+	event.TypeSetupChanged, event.TypeWeddingCancelled, event.TypeBookingCancelled, event.TypeBookingConfirmed,
 }
 
 func describe() contract.Description {
@@ -50,7 +50,7 @@ func describe() contract.Description {
 			"format is known only from third parties that receive these webhooks.",
 		Sends: sends,
 		Receives: []string{
-			contract.TypeBookingCancelled, contract.TypeBookingConfirmed, contract.TypeBookingUpdated, contract.TypeEventDetails, contract.TypeGuestCountChanged, contract.TypeWeddingDateChanged,
+			event.TypeBookingCancelled, event.TypeBookingConfirmed, event.TypeBookingUpdated, event.TypeEventDetails, event.TypeGuestCountChanged, event.TypeWeddingDateChanged,
 		},
 		Settings: []contract.Field{
 			{Name: "client_id", Label: "UID", Required: true, Help: "the UID of the OAuth 2.0 client application, shown in Settings > Tripleseat API & Webhooks"},
@@ -131,11 +131,11 @@ func (c *tripleseatConn) Encode(ev *event.Event) (json.RawMessage, error) {
 		return nil, contract.ErrUnsupported
 	}
 	switch ev.Type {
-	case contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails:
+	case event.TypeWeddingDateChanged, event.TypeTimelineUpdated, event.TypeEventDetails:
 		err = b.Event.times(p)
 		b.Previous = p.Scalar(payload.PreviousCeremonyTime)
 	}
-	statesGuests := ev.Type == contract.TypeGuestCountChanged || ev.Type == contract.TypeEventDetails
+	statesGuests := ev.Type == event.TypeGuestCountChanged || ev.Type == event.TypeEventDetails
 	if err == nil && statesGuests && p.Has(payload.GuestCount) {
 		b.Event.GuestCount = new(int)
 		*b.Event.GuestCount, err = p.NeedInt(payload.GuestCount)

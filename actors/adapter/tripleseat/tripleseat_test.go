@@ -42,7 +42,7 @@ func newTripleseatRun(t *testing.T, allowed ...netip.Prefix) *tripleseatRun {
 	t.Cleanup(func() { r.sim.Close() })
 	in, secrets := r.sim.Integration("i")
 	r.conn = adaptertest.Connect(t, "tripleseat", string(in.Settings), secrets)
-	if r.body, err = r.conn.Encode(adaptertest.SampleOf(t, "tripleseat", contract.TypeGuestCountChanged)); err != nil {
+	if r.body, err = r.conn.Encode(adaptertest.SampleOf(t, "tripleseat", event.TypeGuestCountChanged)); err != nil {
 		t.Fatal(err)
 	}
 	return r
@@ -208,7 +208,7 @@ func TestTripleseatBody(t *testing.T) {
 	_, secrets := adaptertest.ValidConfig("tripleseat")
 	open := adaptertest.Connect(t, "tripleseat", `{"client_id":"uid"}`, secrets)
 	bound := adaptertest.Connected(t, "tripleseat")
-	details := adaptertest.SampleOf(t, "tripleseat", contract.TypeEventDetails)
+	details := adaptertest.SampleOf(t, "tripleseat", event.TypeEventDetails)
 	for field, values := range map[string][]any{
 		"venueEventId": {"evt", -1, []int{1}, strings.Repeat("1", 19)},
 		"ceremonyTime": {"20.06.2026"},
@@ -308,7 +308,7 @@ func TestTripleseatOwnedByCouple(t *testing.T) {
 	if err != nil || len(got.Messages) != 1 {
 		t.Fatalf("%+v, %v", got, err)
 	}
-	if m := got.Messages[0]; m.WeddingID != "cpl_1" || m.Type != contract.TypeBookingUpdated || string(m.Payload) != `{"coupleId":"cpl_1","status":"Tentative","venueEventId":"61680687"}` {
+	if m := got.Messages[0]; m.WeddingID != "cpl_1" || m.Type != event.TypeBookingUpdated || string(m.Payload) != `{"coupleId":"cpl_1","status":"Tentative","venueEventId":"61680687"}` {
 		t.Errorf("message %+v of %s", m, m.Payload)
 	}
 }

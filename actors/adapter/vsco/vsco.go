@@ -40,8 +40,8 @@ var (
 )
 
 var sends = []string{
-	contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed,
-	contract.TypeWeddingCancelled, contract.TypeBookingCancelled,
+	event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeBookingConfirmed,
+	event.TypeWeddingCancelled, event.TypeBookingCancelled,
 }
 
 func describe() contract.Description {
@@ -171,12 +171,12 @@ func (c *vscoConn) entryOf(ev *event.Event) (e vscoEvent, _ payload.Object, _ er
 		e.Location = locationAt(venue)
 	}
 	e.Name = namePrefix + n.Couple
-	if ev.Type == contract.TypeWeddingCancelled || ev.Type == contract.TypeBookingCancelled {
+	if ev.Type == event.TypeWeddingCancelled || ev.Type == event.TypeBookingCancelled {
 		e.Name = record.Cancelled.Marked(e.Name)
 	}
 	e.Name = plain.Shorten(e.Name, vscoMaxName)
 	e.Description = asHTML(plain.Shorten(n.Plain(), vscoMaxText))
-	e.Confirmed = ev.Type == contract.TypeBookingConfirmed
+	e.Confirmed = ev.Type == event.TypeBookingConfirmed
 	return e, p, err
 }
 

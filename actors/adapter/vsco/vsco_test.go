@@ -68,19 +68,19 @@ func TestVSCOOneEntry(t *testing.T) {
 			t.Parallel()
 			s := newVSCOStudio(t, vendors.Config{})
 			prepare(s.sim)
-			first := adaptertest.SampleOf(t, "vsco", contract.TypeTimelineUpdated)
+			first := adaptertest.SampleOf(t, "vsco", event.TypeTimelineUpdated)
 			remove := s.sim.Faults().Add(vendors.Fault{LoseAnswer: true})
 			if v := s.send(t, first); v.Kind != contract.KindRetry || !v.Fault {
 				t.Errorf("a lost answer: %+v", v)
 			}
 			remove()
-			moved := adaptertest.SampleOf(t, "vsco", contract.TypeWeddingDateChanged) // has no end
+			moved := adaptertest.SampleOf(t, "vsco", event.TypeWeddingDateChanged) // has no end
 			for _, c := range []struct {
 				ev   *event.Event
 				want string
 			}{
 				{first, "2026-06-20 16:00:00 to <nil> <nil>, confirmed <nil>"},
-				{adaptertest.SampleOf(t, "vsco", contract.TypeBookingConfirmed), "2026-06-20 16:00:00 to 2026-06-20 23:30:00, confirmed true"},
+				{adaptertest.SampleOf(t, "vsco", event.TypeBookingConfirmed), "2026-06-20 16:00:00 to 2026-06-20 23:30:00, confirmed true"},
 				{moved, "2026-09-05 15:30:00 to <nil> <nil>, confirmed true"},
 				{adaptertest.WithPayload(t, moved, map[string]any{"endTime": "2026-09-06T01:00:00+02:00"}), "2026-09-05 15:30:00 to 2026-09-06 01:00:00, confirmed true"},
 			} {
@@ -111,7 +111,7 @@ func TestVSCOQuota(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	s := newVSCOStudio(t, vendors.Config{RateLimits: true, Now: func() time.Time { return now }})
-	ev := adaptertest.SampleOf(t, "vsco", contract.TypeTimelineUpdated)
+	ev := adaptertest.SampleOf(t, "vsco", event.TypeTimelineUpdated)
 	for range 5 { // two calls each
 		if v := s.send(t, ev); v.Kind != contract.KindDelivered {
 			t.Fatalf("%+v", v)
@@ -126,7 +126,7 @@ func TestVSCOQuota(t *testing.T) {
 func TestVSCOLookUp(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "vsco")
-	body, err := conn.Encode(adaptertest.SampleOf(t, "vsco", contract.TypeTimelineUpdated))
+	body, err := conn.Encode(adaptertest.SampleOf(t, "vsco", event.TypeTimelineUpdated))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,7 +181,7 @@ func TestVSCOLookUp(t *testing.T) {
 func TestVSCOEncode(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "vsco")
-	ev := adaptertest.SampleOf(t, "vsco", contract.TypeBookingConfirmed)
+	ev := adaptertest.SampleOf(t, "vsco", event.TypeBookingConfirmed)
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, ev, map[string]any{"coupleId": nil}), "coupleId")
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, ev, map[string]any{"coupleId": strings.Repeat("x", 65)}), "coupleId")
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, ev, map[string]any{"ceremonyTime": "20.06.2026"}), "ceremonyTime")

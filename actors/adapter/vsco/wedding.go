@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
-var _ record.Exchanger = (*vscoConn)(nil)
+var _ contract.RecordExchanger = (*vscoConn)(nil)
 
 const (
 	jobPattern = `^[0-9a-z]{26}$`
@@ -41,7 +41,7 @@ func newFormat(jobID string) *record.Format {
 	}
 }
 
-// Format implements record.Writer.
+// Format implements contract.RecordWriter.
 func (c *vscoConn) Format() *record.Format { return c.format }
 
 // CallFor builds the entry for the whole wedding. If the studio has left the wedding, its entry is only marked.
@@ -111,7 +111,7 @@ func (c *vscoConn) wholeEntry(stored *vscoBody, w *record.Wedding) (vscoEvent, e
 	if notes != "" {
 		delete(p, payload.Notes)
 	}
-	entry, _, err := c.entryOf(&event.Event{Type: contract.TypeEventDetails, Payload: payload.MustJSON(p)})
+	entry, _, err := c.entryOf(&event.Event{Type: event.TypeEventDetails, Payload: payload.MustJSON(p)})
 	entry.Confirmed = stored.Event.Confirmed
 	if notes != "" {
 		entry.Description += notesHeading + asHTML(plain.Shorten(notes, vscoMaxText/4))

@@ -63,7 +63,7 @@ var errUnknownType = errors.New("unknown type")
 
 // decodeBody translates a webhookBody with the rules for its type. Fields without a rule are dropped, so unknown data
 // never gets through. If rules is nil, it accepts any type and keeps the data unchanged.
-func decodeBody(body []byte, rules map[string][]convert.Rule) (m contract.Message, err error) {
+func decodeBody(body []byte, rules map[string][]convert.Rule) (m event.Message, err error) {
 	var b webhookBody
 	if err := json.Unmarshal(body, &b); err != nil {
 		return m, &contract.DecodeError{Reason: "the body is not a webhook {type, timestamp, data}: " + payload.JSONReason(err)}
@@ -79,13 +79,13 @@ func decodeBody(body []byte, rules map[string][]convert.Rule) (m contract.Messag
 	case rules != nil && rules[m.Type] == nil && invalid == nil: // its other fields do not matter
 		return m, errUnknownType
 	case err != nil:
-		return contract.Message{}, err
+		return event.Message{}, err
 	case invalid != nil && rules == nil:
-		return contract.Message{}, &contract.DecodeError{Field: "type", Reason: invalid.Error()}
+		return event.Message{}, &contract.DecodeError{Field: "type", Reason: invalid.Error()}
 	case invalid != nil:
-		return contract.Message{}, &contract.DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of %s", m.Type, typesOf(rules))}
+		return event.Message{}, &contract.DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of %s", m.Type, typesOf(rules))}
 	case json.Unmarshal(m.Payload, &data) != nil || data == nil:
-		return contract.Message{}, &contract.DecodeError{Field: "data", Reason: "must be an object"}
+		return event.Message{}, &contract.DecodeError{Field: "data", Reason: "must be an object"}
 	case rules == nil:
 		return m, nil
 	}

@@ -83,7 +83,7 @@ type bridgeConn struct {
 	owner   map[string]string
 }
 
-var _ record.Writer = (*bridgeConn)(nil)
+var _ contract.RecordWriter = (*bridgeConn)(nil)
 
 var errSameStatus = fmt.Errorf("%w: the event does not change the record's status", contract.ErrUnsupported)
 
@@ -95,7 +95,7 @@ func connectBridge(f *settings.Form, in *event.Integration, d *dialect, incoming
 	return &bridgeConn{signedConn: signed, dialect: d, owner: in.Owner}
 }
 
-// Format implements record.Writer.
+// Format implements contract.RecordWriter.
 func (c *bridgeConn) Format() *record.Format { return c.dialect.format }
 
 // Encode translates the payload with the rules for the event's type. Other fields are dropped, unless they state a fact.
@@ -108,7 +108,7 @@ func (c *bridgeConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	if ev.Type == contract.TypeBookingCancelled && c.namesOtherSupplier(p) {
+	if ev.Type == event.TypeBookingCancelled && c.namesOtherSupplier(p) {
 		return nil, errSameStatus
 	}
 	if couple := c.owner[payload.CoupleID]; ev.Test && couple != "" { // the sample must not overwrite the couple's record
@@ -153,7 +153,7 @@ func translate(p payload.Object, rules []convert.Rule) (payload.Object, error) {
 	return data, nil
 }
 
-// CallFor implements record.Writer.
+// CallFor implements contract.RecordWriter.
 func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error) {
 	calledOff := w.Status == record.Cancelled || w.Status == record.Removed
 	if slices.Contains(c.dialect.statusTypes, d.EventType) && !calledOff && !w.Marked {
@@ -167,13 +167,13 @@ func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time
 	c.dialect.setFacts(body.Data, w)
 	c.dialect.setStatus(body.Data, w.Status, w.Marked)
 	neverDated := w.Status == record.Planned && !body.Data.Has(c.dialect.words[payload.CeremonyTime])
-	if d.EventType == contract.TypeWeddingDateChanged && neverDated && !w.Marked { // there is nothing to postpone
+	if d.EventType == event.TypeWeddingDateChanged && neverDated && !w.Marked { // there is nothing to postpone
 		return nil, errSameStatus
 	}
 
 	sent := *d
 	if cancels(d.EventType) && !calledOff { // a bridge may act on the type alone
-		sent.EventType = contract.TypeWeddingDateChanged
+		sent.EventType = event.TypeWeddingDateChanged
 	}
 	body.Type = sent.EventType
 	if sent.Body, err = c.dialect.write(body); err != nil {

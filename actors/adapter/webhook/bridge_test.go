@@ -18,7 +18,7 @@ func written(t *testing.T, conn contract.Connection, eventType, payload string, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	call, err := conn.(record.Writer).CallFor(&event.Delivery{EventType: eventType, Body: body}, &w, time.Unix(1, 0))
+	call, err := conn.(contract.RecordWriter).CallFor(&event.Delivery{EventType: eventType, Body: body}, &w, time.Unix(1, 0))
 	if errors.Is(err, contract.ErrUnsupported) {
 		return "skipped"
 	} else if err != nil {
@@ -39,7 +39,7 @@ func TestBridgesCarryEveryFactOfTheirFormat(t *testing.T) {
 	}
 	for _, conn := range all {
 		body := written(t, conn, "timeline.updated", `{"coupleId":"c1","ceremonyTime":"2030-01-01"}`, record.Wedding{Status: record.Cancelled, Values: values})
-		for _, name := range record.FormatOf(conn).Facts {
+		for _, name := range contract.FormatOf(conn).Facts {
 			adaptertest.Has(t, body, values[name], "!2030", `!"":`)
 		}
 	}

@@ -95,7 +95,7 @@ func readCreated(f *settings.Form) *createdRecords {
 	return r
 }
 
-// ExchangeFor implements record.Exchanger. It creates a record only if the wedding has no link, or if a lookup shows that its record is gone.
+// ExchangeFor implements contract.RecordExchanger. It creates a record only if the wedding has no link, or if a lookup shows that its record is gone.
 func (c *genericConn) ExchangeFor(ctx context.Context, call *event.Call, w *record.Wedding, now time.Time, do contract.Doer) *event.Answer {
 	if c.created == nil {
 		return c.write(ctx, call, now, do)

@@ -103,7 +103,7 @@ func TestOnlyASuccessfulLookupMeansThatThereIsNoRecord(t *testing.T) {
 			"lookup_url": "https://x.example/find", "lookup": `{"ref": weddingId}`, "lookup_id": "first(response.results)?.id",
 		}
 		maps.Copy(settings, c.settings)
-		conn, now := adaptertest.ConnectWith(t, "webhook", settings).(record.Exchanger), time.Unix(1, 0)
+		conn, now := adaptertest.ConnectWith(t, "webhook", settings).(contract.RecordExchanger), time.Unix(1, 0)
 		w := &record.Wedding{Key: "w1", Delivery: &event.Delivery{Body: []byte(`{}`)}, Relink: func(context.Context, string) error { return nil }}
 		call, err := conn.CallFor(w.Delivery, w, now)
 		if err != nil {

@@ -11,12 +11,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 func TestStudioCloudBody(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "studiocloud")
-	ev := adaptertest.SampleOf(t, "studiocloud", contract.TypeTimelineUpdated)
+	ev := adaptertest.SampleOf(t, "studiocloud", event.TypeTimelineUpdated)
 	body := adaptertest.Encoded(t, conn, ev)
 	if got := slices.Sorted(maps.Keys(body)); !slices.Equal(got, []string{"client_id", "location", "shoot_date", "special_requests", "timeline"}) {
 		t.Errorf("fields %v", got)
@@ -47,7 +48,7 @@ func TestStudioCloudBody(t *testing.T) {
 func TestStudioCloudMessage(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "studiocloud")
-	ev := adaptertest.SampleOf(t, "studiocloud", contract.TypeClientMessage)
+	ev := adaptertest.SampleOf(t, "studiocloud", event.TypeClientMessage)
 	body := adaptertest.Encoded(t, conn, adaptertest.WithPayload(t, ev, map[string]any{"ceremonyTime": nil, "notes": "not this", "text": "Hello"}))
 	if _, given := body["shoot_date"]; given || body["special_requests"] != "Hello" || body["client_id"] != "cpl_7Qm2x" {
 		t.Errorf("body %v", body)
@@ -62,7 +63,7 @@ func TestStudioCloudMessage(t *testing.T) {
 func TestVenueMasterBody(t *testing.T) {
 	t.Parallel()
 	conn := adaptertest.Connected(t, "venuemaster")
-	guests := adaptertest.SampleOf(t, "venuemaster", contract.TypeGuestCountChanged)
+	guests := adaptertest.SampleOf(t, "venuemaster", event.TypeGuestCountChanged)
 	data := adaptertest.Encoded(t, conn, guests)["data"].(map[string]any)
 	if data["guest_count"] != 118.0 || data["previous_guest_count"] != 124.0 || data["client_id"] != "cpl_7Qm2x" {
 		t.Errorf("data %v", data)
@@ -80,14 +81,14 @@ func TestVenueMasterBody(t *testing.T) {
 			adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, guests, map[string]any{field: value}), field)
 		}
 	}
-	moved := adaptertest.SampleOf(t, "venuemaster", contract.TypeWeddingDateChanged)
+	moved := adaptertest.SampleOf(t, "venuemaster", event.TypeWeddingDateChanged)
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, moved, map[string]any{"ceremonyTime": "soon"}), "ceremonyTime")
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, moved, map[string]any{"previousCeremonyTime": "then"}), "previousCeremonyTime")
-	details := adaptertest.SampleOf(t, "venuemaster", contract.TypeEventDetails)
+	details := adaptertest.SampleOf(t, "venuemaster", event.TypeEventDetails)
 	for field, value := range map[string]any{"coupleId": "", "ceremonyTime": nil, "endTime": "late", "guestCount": "many", "layout": []int{1}, "setupTime": "early"} {
 		adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, details, map[string]any{field: value}), field)
 	}
-	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, adaptertest.SampleOf(t, "venuemaster", contract.TypeSetupChanged), map[string]any{"layout": []int{1}}), "layout")
+	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, adaptertest.SampleOf(t, "venuemaster", event.TypeSetupChanged), map[string]any{"layout": []int{1}}), "layout")
 }
 
 // TestVenueDetails sends and receives the same details under each venue system's field names.
@@ -99,7 +100,7 @@ func TestVenueDetails(t *testing.T) {
 		"eventplanning": {"clientId", "venueId", "startsAt", "endsAt", "attendees", "seatingPlan", "setupAt"},
 	} {
 		conn := adaptertest.Connected(t, vendor)
-		told := adaptertest.SampleOf(t, vendor, contract.TypeEventDetails)
+		told := adaptertest.SampleOf(t, vendor, event.TypeEventDetails)
 		body, err := conn.Encode(told)
 		if err != nil {
 			t.Fatal(err)

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/expression"
@@ -15,7 +14,7 @@ import (
 // The body expression builds the request body, and its errors say where it failed.
 func TestCustomBody(t *testing.T) {
 	t.Parallel()
-	ev := adaptertest.SampleOf(t, "webhook", contract.TypeGuestCountChanged)
+	ev := adaptertest.SampleOf(t, "webhook", event.TypeGuestCountChanged)
 	for source, want := range map[string]struct{ body, media, fails string }{
 		`{"n": payload.guestCount, "who": payload.coupleName, "id": id}`: {body: `{"id":"` + ev.ID + `","n":118,"who":"Amélie & Jonas"}`, media: "application/json"},
 		`[weddingId]`: {body: `["cpl_7Qm2x"]`, media: "application/json"},

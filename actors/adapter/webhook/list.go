@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 var _ contract.ListReceiver = (*genericConn)(nil)
@@ -23,13 +24,13 @@ func (c *genericConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 		if err != nil {
 			return contract.Reception{}, err
 		}
-		return contract.Reception{Messages: []contract.Message{m}}, nil
+		return contract.Reception{Messages: []event.Message{m}}, nil
 	}
 	var elements []json.RawMessage
 	if err := json.Unmarshal(r.Body, &elements); err != nil {
 		return contract.Reception{}, &contract.DecodeError{Reason: "the body is not a JSON array: " + payload.JSONReason(err)}
 	}
-	got := contract.Reception{Messages: make([]contract.Message, len(elements))}
+	got := contract.Reception{Messages: make([]event.Message, len(elements))}
 	for i, element := range elements {
 		m, err := c.read(&contract.Inbound{Header: r.Header, Body: element, URL: r.URL})
 		if m.ID != "" && !strings.HasPrefix(c.scheme.id, bodyPrefix) { // a header identifies the whole array
@@ -43,7 +44,7 @@ func (c *genericConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 
 // read decodes one object, which is the payload itself if the event_type setting is set. The message has an ID only if
 // the sender's own scheme defines one.
-func (c *genericConn) read(r *contract.Inbound) (m contract.Message, err error) {
+func (c *genericConn) read(r *contract.Inbound) (m event.Message, err error) {
 	var fields map[string]json.RawMessage
 	switch {
 	case json.Unmarshal(r.Body, &fields) != nil || fields == nil:
@@ -51,7 +52,7 @@ func (c *genericConn) read(r *contract.Inbound) (m contract.Message, err error) 
 	case c.eventType == "":
 		m, err = c.message(r)
 	default:
-		m = contract.Message{Type: c.eventType, Payload: bytes.Clone(r.Body)}
+		m = event.Message{Type: c.eventType, Payload: bytes.Clone(r.Body)}
 	}
 	if c.scheme != nil {
 		m.ID, m.Body = c.scheme.messageID(r), bytes.Clone(r.Body)

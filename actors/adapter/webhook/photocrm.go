@@ -41,8 +41,8 @@ func newPhotoCRM(vendor, name, color, documented string) contract.Adapter {
 		Category:   event.PhotographyCRM,
 		Documented: documented + " Requests are signed with Standard Webhooks 1.0, and the body uses field names that are common in photography CRMs.",
 		Sends: []string{
-			contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed, contract.TypeClientMessage,
-			contract.TypeWeddingCancelled, contract.TypeBookingCancelled,
+			event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeBookingConfirmed, event.TypeClientMessage,
+			event.TypeWeddingCancelled, event.TypeBookingCancelled,
 		},
 		Settings: []contract.Field{{
 			Name: "fields", Label: "Fields", Default: fieldsBasic,
@@ -97,14 +97,14 @@ func basicPhotoDialect() *dialect {
 	return &dialect{
 		words: w,
 		rules: map[string][]convert.Rule{
-			contract.TypeTimelineUpdated:    with(start, notes),
-			contract.TypeBookingConfirmed:   with(start, notes),
-			contract.TypeWeddingDateChanged: with(anyStart, notes),
-			contract.TypeClientMessage:      with(anyStart, w.need(payload.Text, wholeText)),
-			contract.TypeWeddingCancelled:   {client, notes},
-			contract.TypeBookingCancelled:   {client, notes},
+			event.TypeTimelineUpdated:    with(start, notes),
+			event.TypeBookingConfirmed:   with(start, notes),
+			event.TypeWeddingDateChanged: with(anyStart, notes),
+			event.TypeClientMessage:      with(anyStart, w.need(payload.Text, wholeText)),
+			event.TypeWeddingCancelled:   {client, notes},
+			event.TypeBookingCancelled:   {client, notes},
 		},
-		statusTypes: []string{contract.TypeWeddingCancelled, contract.TypeBookingCancelled},
+		statusTypes: []string{event.TypeWeddingCancelled, event.TypeBookingCancelled},
 		format:      &record.Format{OneURL: true, Concurrent: true, DropsRepeats: true, Facts: []string{record.FactStart, record.FactPlace, record.FactSchedule, record.FactStatus}},
 		write:       writePhotoBody,
 		read:        readPhotoBody,
@@ -166,8 +166,8 @@ func photoRules() map[string][]convert.Rule {
 		{Theirs: "notes", Ours: payload.Notes, Read: convert.Text},
 	}
 	return map[string][]convert.Rule{
-		contract.TypeBookingConfirmed: booking,
-		contract.TypeBookingUpdated:   booking,
-		contract.TypeBookingCancelled: booking,
+		event.TypeBookingConfirmed: booking,
+		event.TypeBookingUpdated:   booking,
+		event.TypeBookingCancelled: booking,
 	}
 }

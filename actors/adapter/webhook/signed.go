@@ -150,11 +150,11 @@ func (c *signedConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 	case err != nil:
 		return contract.Reception{}, err
 	}
-	return contract.Reception{Messages: []contract.Message{m}}, nil
+	return contract.Reception{Messages: []event.Message{m}}, nil
 }
 
 // message decodes the body. If the body has no timestamp, it uses the timestamp header.
-func (c *signedConn) message(r *contract.Inbound) (contract.Message, error) {
+func (c *signedConn) message(r *contract.Inbound) (event.Message, error) {
 	m, err := decodeBody(r.Body, c.rules)
 	if m.OccurredAt.IsZero() {
 		m.OccurredAt = protocol.SecondsText(signedHeader(r, headerTimestamp))

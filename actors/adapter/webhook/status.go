@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
@@ -16,14 +15,14 @@ func statusIn(ev *event.Event, p payload.Object) record.Status {
 	switch {
 	case cancels(ev.Type):
 		return record.Cancelled
-	case clears(p, payload.CeremonyTime), ev.Type == contract.TypeWeddingDateChanged && dateless && !ev.Undated:
+	case clears(p, payload.CeremonyTime), ev.Type == event.TypeWeddingDateChanged && dateless && !ev.Undated:
 		return record.Postponed
 	}
 	return record.Planned
 }
 
 func cancels(eventType string) bool {
-	return eventType == contract.TypeWeddingCancelled || eventType == contract.TypeBookingCancelled
+	return eventType == event.TypeWeddingCancelled || eventType == event.TypeBookingCancelled
 }
 
 // clears reports whether a payload says that a field no longer has a value.

@@ -61,8 +61,8 @@ func newVenue(vendor, name string, icon contract.Icon, w words) contract.Adapter
 		Documented: "Nothing: the vendor has no known API documentation. Both directions use " +
 			"Standard Webhooks 1.0 with the body {type, timestamp, data}.",
 		Sends: []string{
-			contract.TypeGuestCountChanged, contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeSetupChanged, contract.TypeEventDetails,
-			contract.TypeWeddingCancelled, contract.TypeBookingCancelled, contract.TypeBookingConfirmed,
+			event.TypeGuestCountChanged, event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeSetupChanged, event.TypeEventDetails,
+			event.TypeWeddingCancelled, event.TypeBookingCancelled, event.TypeBookingConfirmed,
 		},
 	}, "https://venue.example.com/webhooks/wedding", incoming)
 	return &settings.Vendor{Description: description, Read: func(f *settings.Form, in *event.Integration) contract.Connection {
@@ -74,7 +74,7 @@ func venueDialect(w words) *dialect {
 	return &dialect{
 		words:       w,
 		rules:       venueOut(w),
-		statusTypes: []string{contract.TypeWeddingCancelled, contract.TypeBookingCancelled, contract.TypeBookingConfirmed},
+		statusTypes: []string{event.TypeWeddingCancelled, event.TypeBookingCancelled, event.TypeBookingConfirmed},
 		format: &record.Format{OneURL: true, Concurrent: true, DropsRepeats: true, Facts: []string{
 			record.FactCouple, record.FactStart, record.FactEnd, record.FactPlace, record.FactRoom, record.FactAddress,
 			record.FactGuestCount, record.FactSetupTime, payload.Layout, record.FactSchedule, record.FactStatus,
@@ -96,14 +96,14 @@ func venueOut(w words) map[string][]convert.Rule {
 		return with(start, w.rule(payload.PreviousCeremonyTime, convert.Time), w.rule(payload.EndTime, convert.Time), w.rule(payload.Schedule, convert.Any))
 	}
 	return map[string][]convert.Rule{
-		contract.TypeGuestCountChanged:  with(w.need(payload.GuestCount, convert.People), w.rule(payload.PreviousGuestCount, convert.People)),
-		contract.TypeTimelineUpdated:    when(w.need(payload.CeremonyTime, convert.Time)),
-		contract.TypeWeddingDateChanged: when(w.rule(payload.CeremonyTime, convert.Time)),
-		contract.TypeWeddingCancelled:   with(),
-		contract.TypeBookingCancelled:   with(),
-		contract.TypeBookingConfirmed:   with(),
-		contract.TypeSetupChanged:       with(w.rule(payload.Room, convert.Text), w.rule(payload.Layout, convert.Text), w.rule(payload.SetupTime, convert.Time)),
-		contract.TypeEventDetails: with(append(venueDetails(w),
+		event.TypeGuestCountChanged:  with(w.need(payload.GuestCount, convert.People), w.rule(payload.PreviousGuestCount, convert.People)),
+		event.TypeTimelineUpdated:    when(w.need(payload.CeremonyTime, convert.Time)),
+		event.TypeWeddingDateChanged: when(w.rule(payload.CeremonyTime, convert.Time)),
+		event.TypeWeddingCancelled:   with(),
+		event.TypeBookingCancelled:   with(),
+		event.TypeBookingConfirmed:   with(),
+		event.TypeSetupChanged:       with(w.rule(payload.Room, convert.Text), w.rule(payload.Layout, convert.Text), w.rule(payload.SetupTime, convert.Time)),
+		event.TypeEventDetails: with(append(venueDetails(w),
 			w.rule(payload.Venue, convert.Text), w.rule(payload.Room, convert.Text), w.rule(payload.Schedule, convert.Any))...),
 	}
 }
@@ -115,12 +115,12 @@ func venueIn(w words) map[string][]convert.Rule {
 			w.rule(fieldWedding, convert.Text), w.rule(payload.Room, convert.Text), w.rule(payload.Reason, convert.Text), w.rule(payload.Notes, convert.Text))
 	}
 	return map[string][]convert.Rule{
-		contract.TypeCapacityChanged: with(
+		event.TypeCapacityChanged: with(
 			w.need(payload.Capacity, convert.People), w.rule(payload.PreviousCapacity, convert.People), w.rule(payload.EffectiveFrom, convert.Time)),
-		contract.TypeAvailabilityChanged: with(w.need(payload.Date, convert.Date), w.need(payload.Available, convert.Bool)),
-		contract.TypeSetupChanged:        with(w.need(payload.Layout, convert.Text), w.rule(payload.SetupTime, convert.Time)),
-		contract.TypeEventDetails:        with(venueDetails(w)...),
-		contract.TypeBookingCancelled:    with(),
+		event.TypeAvailabilityChanged: with(w.need(payload.Date, convert.Date), w.need(payload.Available, convert.Bool)),
+		event.TypeSetupChanged:        with(w.need(payload.Layout, convert.Text), w.rule(payload.SetupTime, convert.Time)),
+		event.TypeEventDetails:        with(venueDetails(w)...),
+		event.TypeBookingCancelled:    with(),
 	}
 }
 

@@ -114,10 +114,10 @@ type genericConn struct {
 type encoder func(*event.Event) (json.RawMessage, error)
 
 var (
-	_ record.Exchanger    = (*genericConn)(nil)
-	_ contract.Exchanger  = (*genericConn)(nil)
-	_ contract.Handshaker = (*genericConn)(nil)
-	_ contract.Receiver   = (*genericConn)(nil)
+	_ contract.RecordExchanger = (*genericConn)(nil)
+	_ contract.Exchanger       = (*genericConn)(nil)
+	_ contract.Handshaker      = (*genericConn)(nil)
+	_ contract.Receiver        = (*genericConn)(nil)
 )
 
 func connect(f *settings.Form, _ *event.Integration) contract.Connection {

@@ -53,7 +53,7 @@ func TestWebhookAgainstLibrary(t *testing.T) {
 	now := time.Now()
 	for _, format := range []string{"standard", "cloudevents"} {
 		conn := adaptertest.Connect(t, "webhook", `{"url":"https://example.com/hook","format":"`+format+`"}`, both)
-		body, err := conn.Encode(adaptertest.SampleOf(t, "webhook", contract.TypeTimelineUpdated))
+		body, err := conn.Encode(adaptertest.SampleOf(t, "webhook", event.TypeTimelineUpdated))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -86,7 +86,7 @@ func TestWebhookAgainstLibrary(t *testing.T) {
 func TestWebhookFormats(t *testing.T) {
 	t.Parallel()
 	_, secrets := adaptertest.ValidConfig("webhook")
-	ev := *adaptertest.SampleOf(t, "webhook", contract.TypeGuestCountChanged)
+	ev := *adaptertest.SampleOf(t, "webhook", event.TypeGuestCountChanged)
 	ev.Type = "cake.layers_changed" // no adapter knows it
 	for format, want := range map[string]map[string]string{
 		"standard": {
@@ -123,7 +123,7 @@ func TestWebhookFormatChanges(t *testing.T) {
 	standard := adaptertest.Connect(t, "webhook", settings, secrets)
 	cloud := adaptertest.Connect(t, "webhook", string(adaptertest.WithSetting(event.Integration{Settings: json.RawMessage(settings)}, "format", "cloudevents").Settings), secrets)
 	for media, maker := range map[string]contract.Connection{"application/json": standard, "application/cloudevents+json": cloud} {
-		body, err := maker.Encode(adaptertest.SampleOf(t, "webhook", contract.TypeTimelineUpdated))
+		body, err := maker.Encode(adaptertest.SampleOf(t, "webhook", event.TypeTimelineUpdated))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -84,7 +84,7 @@ func storeEvent(ev *event.Event) (json.RawMessage, error) {
 	return encodeWhole(ev, storedEvent{Payload: ev.Payload, OccurredAt: ev.OccurredAt, Source: ev.Source, Test: ev.Test})
 }
 
-// Format implements record.Writer.
+// Format implements contract.RecordWriter.
 func (c *genericConn) Format() *record.Format { return c.format }
 
 // readsKey reports whether a body that uses the wedding names the key of its record.
@@ -101,7 +101,7 @@ func usesKeyVariable(source string) bool {
 // needsKey reports whether the requests are about one record, so that none may be sent without a wedding.
 func (c *genericConn) needsKey() bool { return c.endpoint.perWedding || c.created != nil || c.upserts }
 
-// CallFor implements record.Writer. If w is nil, the wedding has only what the event states.
+// CallFor implements contract.RecordWriter. If w is nil, the wedding has only what the event states.
 func (c *genericConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error) {
 	sent := *d
 	if w != nil {

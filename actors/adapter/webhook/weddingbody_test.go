@@ -27,7 +27,7 @@ func TestBodyReadsOnlyTheFactsThatItNames(t *testing.T) {
 		`let wedding = payload; [wedding.venue]`: nil,
 		`[wedding.status, wedding["place"], payload.guestCount]`: {DropsRepeats: true, OneURL: true, Facts: []string{"status", "place"}, Relayed: []string{"guestCount"}},
 	} {
-		if got := record.FormatOf(withBody(t, source)); !reflect.DeepEqual(got, want) {
+		if got := contract.FormatOf(withBody(t, source)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", source, got, want)
 		}
 	}
@@ -55,7 +55,7 @@ func TestBodyUsesTheCurrentWedding(t *testing.T) {
 
 func TestStoredEventIsNotSentAfterTheBodyChanges(t *testing.T) {
 	t.Parallel()
-	stored, err := withBody(t, `wedding`).Encode(adaptertest.SampleOf(t, "webhook", contract.TypeGuestCountChanged))
+	stored, err := withBody(t, `wedding`).Encode(adaptertest.SampleOf(t, "webhook", event.TypeGuestCountChanged))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,8 +85,8 @@ func TestOnlyRemovalDeletes(t *testing.T) {
 	for _, removal := range []string{"send", "delete"} {
 		conn := adaptertest.ConnectWith(t, "webhook", map[string]any{"body": "wedding", "url": "https://x.example/{weddingId}", "removal": removal})
 		for _, status := range []record.Status{record.Planned, record.Cancelled, record.Removed} {
-			d, now := &event.Delivery{EventType: contract.TypeBookingCancelled, Body: []byte(`{}`)}, time.Unix(1, 0)
-			call, err := conn.(record.Writer).CallFor(d, &record.Wedding{Key: "c1", Status: status}, now)
+			d, now := &event.Delivery{EventType: event.TypeBookingCancelled, Body: []byte(`{}`)}, time.Unix(1, 0)
+			call, err := conn.(contract.RecordWriter).CallFor(d, &record.Wedding{Key: "c1", Status: status}, now)
 			if err != nil {
 				t.Fatal(err)
 			}

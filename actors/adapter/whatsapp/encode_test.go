@@ -55,7 +55,7 @@ func TestWhatsAppTemplates(t *testing.T) {
 		"*":                 map[string]any{"name": "anything", "parameters": []string{"$title", "$summary"}},
 	})
 	conn := adaptertest.Connect(t, "whatsapp", string(in.Settings), secrets)
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "whatsapp", contract.TypeTimelineUpdated), map[string]any{
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "whatsapp", event.TypeTimelineUpdated), map[string]any{
 		"coupleName": "A\n\tB      C", "guestCount": 12,
 	})
 	wire := whatsAppWire(t, conn, ev)
@@ -72,15 +72,15 @@ func TestWhatsAppTemplates(t *testing.T) {
 	for field, value := range map[string]any{"coupleName": nil, "guestCount": []int{1}, "ceremonyTime": " \n "} {
 		adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, ev, map[string]any{field: value}), field)
 	}
-	if wire := whatsAppWire(t, conn, adaptertest.SampleOf(t, "whatsapp", contract.TypeWeddingCancelled)); wire.Template.Name != "goodbye" || wire.Template.Components != nil || wire.Template.Language.Code != "en_US" {
+	if wire := whatsAppWire(t, conn, adaptertest.SampleOf(t, "whatsapp", event.TypeWeddingCancelled)); wire.Template.Name != "goodbye" || wire.Template.Components != nil || wire.Template.Language.Code != "en_US" {
 		t.Errorf("message %+v", wire.Template)
 	}
-	if wire := whatsAppWire(t, conn, adaptertest.SampleOf(t, "whatsapp", contract.TypeGuestCountChanged)); wire.Template.Name != "anything" {
+	if wire := whatsAppWire(t, conn, adaptertest.SampleOf(t, "whatsapp", event.TypeGuestCountChanged)); wire.Template.Name != "anything" {
 		t.Errorf("message %+v", wire.Template)
 	}
 
 	standard := adaptertest.Connected(t, "whatsapp")
-	odd := *adaptertest.SampleOf(t, "whatsapp", contract.TypeGuestCountChanged)
+	odd := *adaptertest.SampleOf(t, "whatsapp", event.TypeGuestCountChanged)
 	odd.Type = "cake-layers.changed"
 	odd.Payload = json.RawMessage(`{"coupleId":"c","notes":"Only a note"}`)
 	wire = whatsAppWire(t, standard, &odd)
@@ -103,7 +103,7 @@ func TestWhatsAppSizes(t *testing.T) {
 	for _, mode := range []string{"template", "text"} {
 		in := adaptertest.WithSetting(event.Integration{Settings: json.RawMessage(settings)}, "mode", mode)
 		wire := whatsAppWire(t, adaptertest.Connect(t, "whatsapp", string(in.Settings), secrets),
-			adaptertest.WithPayload(t, adaptertest.SampleOf(t, "whatsapp", contract.TypeTimelineUpdated), fields))
+			adaptertest.WithPayload(t, adaptertest.SampleOf(t, "whatsapp", event.TypeTimelineUpdated), fields))
 		if wire.Type != mode {
 			t.Fatalf("type %q, want %q", wire.Type, mode)
 		}
@@ -152,7 +152,7 @@ func TestWhatsAppTemplateParts(t *testing.T) {
 	_, secrets := adaptertest.ValidConfig("whatsapp")
 	conn := adaptertest.Connect(t, "whatsapp", `{"phone_number_id":"106540352242922","to":"+33612345678","templates":{"*":{
 		"name":"news","header":["$title"],"parameters":{"who":"$couple","place":"venue"},"buttons":["","coupleId"]}}}`, secrets)
-	body, err := conn.Encode(adaptertest.SampleOf(t, "whatsapp", contract.TypeTimelineUpdated))
+	body, err := conn.Encode(adaptertest.SampleOf(t, "whatsapp", event.TypeTimelineUpdated))
 	const want = `"components":[{"type":"header","parameters":[{"type":"text","text":"Timeline updated"}]},` +
 		`{"type":"body","parameters":[{"type":"text","parameter_name":"place","text":"Château de Vaux, Orangerie"},{"type":"text","parameter_name":"who","text":"Amélie & Jonas"}]},` +
 		`{"type":"button","sub_type":"url","index":"1","parameters":[{"type":"text","text":"cpl_7Qm2x"}]}]`
@@ -164,7 +164,7 @@ func TestWhatsAppTemplateParts(t *testing.T) {
 func TestWhatsAppSendsCodesByTemplate(t *testing.T) {
 	t.Parallel()
 	const button = `{"type":"button","sub_type":"url","index":"0","parameters":[{"type":"text","text":"204060"}]}`
-	code := &event.Event{Type: contract.TypeAddressCode, Payload: []byte(`{"code":"204060"}`)}
+	code := &event.Event{Type: event.TypeAddressCode, Payload: []byte(`{"code":"204060"}`)}
 	for templates, want := range map[string][]string{
 		`{}`: {`"name":"address_code"`, button},
 		`{"*":{"name":"news","parameters":["$couple","$summary"]}}`:          {`"name":"address_code"`, button},

@@ -8,17 +8,18 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // generalTemplate returns the template that replaces any that Meta does not accept. It belongs to timeline.updated,
 // because a test sends that one.
 func (c *whatsAppConn) generalTemplate() whatsAppTemplate {
-	for _, key := range []string{contract.TypeTimelineUpdated, anyTemplate} {
+	for _, key := range []string{event.TypeTimelineUpdated, anyTemplate} {
 		if t, ok := c.templates[key]; ok {
 			return t
 		}
 	}
-	return defaultTemplate(contract.TypeTimelineUpdated)
+	return defaultTemplate(event.TypeTimelineUpdated)
 }
 
 // generalContent returns the stored form of a message in the general template. It returns nil if the message's own

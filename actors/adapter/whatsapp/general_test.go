@@ -49,7 +49,7 @@ func TestOneTemplateCarriesAllNews(t *testing.T) {
 			if sent == "" {
 				t.Errorf("%s does not carry %s", approved, ev.Type)
 			}
-			if ev.Type == contract.TypeWeddingCancelled {
+			if ev.Type == event.TypeWeddingCancelled {
 				adaptertest.Has(t, sent, "Wedding cancelled")
 			}
 		}
@@ -58,10 +58,10 @@ func TestOneTemplateCarriesAllNews(t *testing.T) {
 
 func TestWhatTheGeneralTemplateDoesNotReplace(t *testing.T) {
 	t.Parallel()
-	conn, cancelled := adaptertest.Connected(t, "whatsapp"), adaptertest.SampleOf(t, "whatsapp", contract.TypeWeddingCancelled)
+	conn, cancelled := adaptertest.Connected(t, "whatsapp"), adaptertest.SampleOf(t, "whatsapp", event.TypeWeddingCancelled)
 	adaptertest.Has(t, adaptertest.Sent(t, conn, cancelled), `"name":"wedding_cancelled"`, "!timeline_updated")
 
-	code := &event.Event{Type: contract.TypeAddressCode, Payload: []byte(`{"code":"204060","coupleId":"c1"}`)}
+	code := &event.Event{Type: event.TypeAddressCode, Payload: []byte(`{"code":"204060","coupleId":"c1"}`)}
 	if sent := accepted(t, conn, code, "timeline_updated"); sent != "" {
 		t.Errorf("a code was sent as news: %s", sent)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // Meta retries a webhook for up to 7 days and does not sign a timestamp, so duplicates can be detected only by
@@ -126,7 +127,7 @@ func (c *whatsAppConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 			}
 			var value whatsAppValue
 			if err := json.Unmarshal(change.Value, &value); err != nil {
-				got.Messages = append(got.Messages, contract.Message{Err: &contract.DecodeError{Field: "value", Reason: payload.JSONReason(err)}})
+				got.Messages = append(got.Messages, event.Message{Err: &contract.DecodeError{Field: "value", Reason: payload.JSONReason(err)}})
 			} else if id := value.Metadata.NumberID; id == "" || id == c.numberID {
 				value.add(&got)
 			}
@@ -138,7 +139,7 @@ func (c *whatsAppConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 // add decodes each status and message separately, so that an unreadable item does not affect the others.
 func (v *whatsAppValue) add(got *contract.Reception) {
 	unreadable := func(field string, i int, id string, err error) {
-		got.Messages = append(got.Messages, contract.Message{ID: id, Err: &contract.DecodeError{Field: fmt.Sprintf("%s[%d]", field, i), Reason: payload.JSONReason(err)}})
+		got.Messages = append(got.Messages, event.Message{ID: id, Err: &contract.DecodeError{Field: fmt.Sprintf("%s[%d]", field, i), Reason: payload.JSONReason(err)}})
 	}
 	for i, raw := range v.Statuses {
 		var s whatsAppStatus
@@ -170,7 +171,7 @@ func (v *whatsAppValue) add(got *contract.Reception) {
 	}
 }
 
-func (s *whatsAppStatus) message() contract.Message {
+func (s *whatsAppStatus) message() event.Message {
 	p := protocol.StatusPayload{
 		Vendor: "whatsapp", Status: s.Status, MessageID: s.ID, Recipient: cmp.Or(s.Recipient, s.RecipientUser),
 	}
@@ -178,7 +179,7 @@ func (s *whatsAppStatus) message() contract.Message {
 	for _, e := range s.Errors {
 		p.Errors = append(p.Errors, protocol.StatusError{Code: e.Code, Detail: cmp.Or(e.Data.Details, e.Title)})
 	}
-	return contract.Message{
-		ID: s.ID + ":" + s.Status, Type: contract.TypeDeliveryStatus, Payload: payload.MustJSON(p), OccurredAt: protocol.SecondsText(string(s.Timestamp)),
+	return event.Message{
+		ID: s.ID + ":" + s.Status, Type: event.TypeDeliveryStatus, Payload: payload.MustJSON(p), OccurredAt: protocol.SecondsText(string(s.Timestamp)),
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // whatsAppInbound is an incoming message of any type (webhooks/reference/messages).
@@ -192,7 +192,7 @@ func (p *whatsAppMessagePayload) unread(message json.RawMessage) json.RawMessage
 func (m *whatsAppInbound) author() string { return cmp.Or(m.From, m.FromUser) }
 
 // message returns the message.received for m, which was decoded from raw.
-func (v *whatsAppValue) message(m *whatsAppInbound, raw json.RawMessage) contract.Message {
+func (v *whatsAppValue) message(m *whatsAppInbound, raw json.RawMessage) event.Message {
 	p := whatsAppMessagePayload{
 		Vendor: "whatsapp", MessageID: m.ID, From: m.author(), UserID: m.FromUser, Kind: m.Type,
 		Text: m.text(), ReplyTo: cmp.Or(m.Context.ID, m.Reaction.MessageID), Name: v.nameOf(m),
@@ -200,8 +200,8 @@ func (v *whatsAppValue) message(m *whatsAppInbound, raw json.RawMessage) contrac
 		ButtonID: cmp.Or(m.Button.Payload, m.Interactive.Button.ID, m.Interactive.List.ID),
 	}
 	p.Content = p.unread(raw)
-	return contract.Message{
-		ID: m.ID, Type: contract.TypeMessageReceived, Payload: protocol.WithoutTokens(payload.MustJSON(p)), OccurredAt: protocol.SecondsText(string(m.Timestamp)),
+	return event.Message{
+		ID: m.ID, Type: event.TypeMessageReceived, Payload: protocol.WithoutTokens(payload.MustJSON(p)), OccurredAt: protocol.SecondsText(string(m.Timestamp)),
 	}
 }
 

@@ -126,7 +126,7 @@ func checkParameter(p string) string {
 // templateFor returns the template for an event type. A reminder, an update or a reply without a template uses
 // that of another event, so that Meta need not approve another.
 func (c *whatsAppConn) templateFor(eventType string, n *rendering.Message, p payload.Object) whatsAppTemplate {
-	if eventType == contract.TypeAddressCode {
+	if eventType == event.TypeAddressCode {
 		return c.codeTemplate(n, p)
 	}
 	if n.Several && eventType == rendering.TypeDigest { // Meta need not approve another template
@@ -160,7 +160,7 @@ func defaultTemplate(eventType string) whatsAppTemplate {
 
 // callsOff reports whether the template for an event type says in its own words that the recipient is not needed.
 func callsOff(eventType string) bool {
-	return eventType == contract.TypeWeddingCancelled || eventType == contract.TypeBookingCancelled
+	return eventType == event.TypeWeddingCancelled || eventType == event.TypeBookingCancelled
 }
 
 // listsOnlyFacts reports whether the template shows payload fields, and has no place for the news.
@@ -171,11 +171,11 @@ func (t *whatsAppTemplate) listsOnlyFacts() bool {
 
 // borrow returns the template of another event type that can carry a message truthfully.
 func (c *whatsAppConn) borrow(eventType string, n *rendering.Message, p payload.Object) (whatsAppTemplate, bool) {
-	like := contract.TypeTimelineUpdated
-	if _, has := c.templates[contract.TypeBookingCancelled]; n.Cancelled {
-		like = contract.TypeWeddingCancelled
+	like := event.TypeTimelineUpdated
+	if _, has := c.templates[event.TypeBookingCancelled]; n.Cancelled {
+		like = event.TypeWeddingCancelled
 	} else if n.Withdrawn && has {
-		like = contract.TypeBookingCancelled
+		like = event.TypeBookingCancelled
 	}
 	t, own := c.templates[like]
 	if !own {
@@ -184,7 +184,7 @@ func (c *whatsAppConn) borrow(eventType string, n *rendering.Message, p payload.
 	_, err := t.components(n, p, "")
 	// A template that only lists facts would omit a reply, or read as if the recipient were still expected.
 	beyondFacts := n.Cancels || eventType == event.WeddingReplied
-	misleads := beyondFacts && like == contract.TypeTimelineUpdated &&
+	misleads := beyondFacts && like == event.TypeTimelineUpdated &&
 		!slices.Concat(t.Header, t.Parameters).has(paramTitle, paramSummary)
 	return t, err == nil && !misleads
 }
@@ -193,7 +193,7 @@ func (c *whatsAppConn) borrow(eventType string, n *rendering.Message, p payload.
 // the code, and reject a message without its parameter.
 func (c *whatsAppConn) codeTemplate(n *rendering.Message, p payload.Object) whatsAppTemplate {
 	onlyCode := whatsAppParameters{{value: payload.Code}}
-	t, own := c.templates[contract.TypeAddressCode]
+	t, own := c.templates[event.TypeAddressCode]
 	if !own {
 		general, ok := c.templates[anyTemplate]
 		if _, err := general.components(n, p, ""); ok && err == nil {
@@ -208,7 +208,7 @@ func (c *whatsAppConn) codeTemplate(n *rendering.Message, p payload.Object) what
 }
 
 func (c *whatsAppConn) template(eventType string, n *rendering.Message, p payload.Object) (*whatsAppTemplateBody, error) {
-	if eventType == contract.TypeWeddingDateChanged && !p.Has(payload.CeremonyTime) {
+	if eventType == event.TypeWeddingDateChanged && !p.Has(payload.CeremonyTime) {
 		p.SetText(payload.CeremonyTime, cmp.Or(p.Scalar(payload.WeddingDate), n.Words.Say("to be announced")))
 	}
 	return c.render(c.templateFor(eventType, n, p), n, p)

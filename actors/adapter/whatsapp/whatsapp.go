@@ -68,10 +68,10 @@ func describe() contract.Description {
 		Name:     "WhatsApp Business",
 		Icon:     contract.Icon{Color: "#0f8577", Picture: "M4 5h16v11h-9l-4 4v-4H4zM8 10.500h8"},
 		Category: event.WhatsAppBusiness,
-		Reach:    contract.Reach{Kind: "whatsapp", Name: "WhatsApp", Address: contract.AddressPhone, Setting: "to", Rank: 20, Weddings: 3},
+		Reach:    contract.Reach{Kind: "whatsapp", Name: "WhatsApp", Address: event.AddressPhone, Setting: "to", Rank: 20, Weddings: 3},
 		Documented: "Everything, at developers.facebook.com/docs/whatsapp/cloud-api: messages, templates, " +
 			"error codes, throughput, webhooks.",
-		Receives: []string{contract.TypeDeliveryStatus, contract.TypeMessageReceived},
+		Receives: []string{event.TypeDeliveryStatus, event.TypeMessageReceived},
 		Settings: []contract.Field{
 			{Name: "phone_number_id", Label: "Phone number ID", Required: true, Example: "106540352242922", Help: "the ID of the business phone number, shown in WhatsApp > API Setup"},
 			{Name: "to", Label: "Recipient", Required: true, Example: "+33612345678", Help: "the phone number that receives the messages, starting with + and the country code, or the user ID of a user who hides their number"},
@@ -242,10 +242,10 @@ func (c *whatsAppConn) content(eventType string, n *rendering.Message, p payload
 		return nil, err
 	}
 	content := whatsAppContent{Template: payload.MustJSON(template), Unsaid: n.Unsaid(template.shown)}
-	if eventType != contract.TypeAddressCode { // Meta allows codes only in authentication templates
+	if eventType != event.TypeAddressCode { // Meta allows codes only in authentication templates
 		content.General = c.generalContent(template, n, p)
 	}
-	if !c.textMode || eventType == contract.TypeAddressCode { // a new recipient has not written, and a code is not resent
+	if !c.textMode || eventType == event.TypeAddressCode { // a new recipient has not written, and a code is not resent
 		return payload.WriteJSON(content)
 	}
 	text := c.signature + n.Plain()

@@ -149,7 +149,7 @@ func TestReceiptOf(t *testing.T) {
 	}
 	for name, change := range map[string]func(*event.Event){
 		"a client":           func(ev *event.Event) { ev.Source = "client:webhook:wa" },
-		"another type":       func(ev *event.Event) { ev.Type = contract.TypeMessageReceived },
+		"another type":       func(ev *event.Event) { ev.Type = event.TypeMessageReceived },
 		"no JSON":            func(ev *event.Event) { ev.Payload = json.RawMessage(`{`) },
 		"an unknown status":  func(ev *event.Event) { ev.Payload = json.RawMessage(`{"status":"warning","deliveryId":"` + id + `"}`) },
 		"no delivery":        func(ev *event.Event) { ev.Payload = json.RawMessage(`{"status":"read"}`) },
@@ -207,7 +207,7 @@ func TestReferenceRoundTrip(t *testing.T) {
 	}
 	for _, bad := range []string{id + ".0", id + ".0.0", id + ".x.0.7", id + ".0.99999999.7", id + ".0.0.-7", id + "..0.0.7"} {
 		payload, _ := json.Marshal(map[string]string{"status": "failed", "deliveryId": bad})
-		if _, ref, ok := protocol.ReceiptOf(&event.Event{Type: contract.TypeDeliveryStatus, Payload: payload, Source: "webhook:wa"}); ok {
+		if _, ref, ok := protocol.ReceiptOf(&event.Event{Type: event.TypeDeliveryStatus, Payload: payload, Source: "webhook:wa"}); ok {
 			t.Errorf("%q is taken as %+v", bad, ref)
 		}
 	}

@@ -17,7 +17,7 @@ func TestThirdPartiesCannotPublishSystemTypes(t *testing.T) {
 	keys := []agency{product.asSupplier("cake"), product.withKey("channels:publish", `,"channels":["`+channel+`"]`)}
 	for _, name := range []string{
 		event.ParticipantChanged, event.WeddingDeclined, event.WeddingReminder, event.WeddingChanged, event.WeddingErased, event.OutageEnded,
-		event.IncidentEnded, adapter.TypeAddressCode, adapter.TypeTeamInvitation, adapter.TypeWeddingLinks, adapter.TypeCalendarErased,
+		event.IncidentEnded, event.TypeAddressCode, event.TypeTeamInvitation, event.TypeWeddingLinks, adapter.TypeCalendarErased,
 	} {
 		wantRefused := func(status int, text string) {
 			t.Helper()

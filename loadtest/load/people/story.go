@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -63,7 +64,8 @@ func newStory(rng *rand.Rand, policy wedding.Reminders, result *Result) *story {
 			kinds = append(kinds, "sms")
 		}
 		for _, kind := range kinds {
-			p.methods = append(p.methods, wedding.Method{Address: wedding.Address{Integration: kind + strconv.Itoa(i)}, Kind: kind})
+			to := wedding.Address{Integration: kind + strconv.Itoa(i)}
+			p.methods = append(p.methods, wedding.Method{Address: to, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address})
 		}
 		p.item = wedding.Item{Title: "Set-up", After: wedding.Ceremony, Offset: -60, Participants: []string{p.id()}}
 		if i >= atCeremony {

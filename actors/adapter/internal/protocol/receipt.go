@@ -35,7 +35,7 @@ type StatusError struct {
 func ReceiptOf(ev *event.Event) (event.Receipt, contract.Reference, bool) {
 	integration, ok := strings.CutPrefix(ev.Source, event.WebhookSource)
 	var p StatusPayload
-	if !ok || ev.Type != contract.TypeDeliveryStatus || json.Unmarshal(ev.Payload, &p) != nil {
+	if !ok || ev.Type != event.TypeDeliveryStatus || json.Unmarshal(ev.Payload, &p) != nil {
 		return event.Receipt{}, contract.Reference{}, false
 	}
 	ref, ok := ReadReference(cmp.Or(p.Reference, p.DeliveryID))

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
@@ -43,8 +42,8 @@ func sameValue(a, b string) bool {
 // isUpdate reports whether the purpose of an event type is to state a wedding's facts.
 func isUpdate(eventType string) bool {
 	switch eventType {
-	case contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeWeddingCancelled, contract.TypeGuestCountChanged, contract.TypeBookingConfirmed,
-		contract.TypeBookingUpdated, contract.TypeBookingCancelled, contract.TypeCapacityChanged, contract.TypeSetupChanged, contract.TypeEventDetails,
+	case event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeWeddingCancelled, event.TypeGuestCountChanged, event.TypeBookingConfirmed,
+		event.TypeBookingUpdated, event.TypeBookingCancelled, event.TypeCapacityChanged, event.TypeSetupChanged, event.TypeEventDetails,
 		event.WeddingReminder, event.WeddingUpdate, TypeDigest:
 		return true
 	}
@@ -96,7 +95,7 @@ func readNews(ev *event.Event, p payload.Object) *news {
 	s.postpones = w.Start == "" && (moved || lacksDate(ev, p))
 	s.dropImplied()
 	s.late = slices.ContainsFunc(w.Outdated, func(name string) bool { return name != payload.CoupleName }) ||
-		ev.Type == contract.TypeWeddingCancelled && !w.Cancelled
+		ev.Type == event.TypeWeddingCancelled && !w.Cancelled
 	return s
 }
 
@@ -178,7 +177,7 @@ func (s *news) rewritten(p payload.Object) bool {
 // returns the part of the payload that a person may be shown. A cleared fact gets the value open.
 func (s *news) update(p payload.Object, open string) (shown payload.Object) {
 	hide := map[string]bool{
-		payload.Reason: s.eventType == contract.TypeWeddingCancelled && !s.Cancelled, payload.WeddingDate: slices.Contains(s.Outdated, payload.WeddingDate),
+		payload.Reason: s.eventType == event.TypeWeddingCancelled && !s.Cancelled, payload.WeddingDate: slices.Contains(s.Outdated, payload.WeddingDate),
 	}
 	for _, f := range wording.Facts() {
 		if _, changed := s.changes[f.Field]; s.isOpen(f.Field) {

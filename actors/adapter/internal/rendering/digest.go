@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
@@ -90,7 +89,7 @@ func netEvent(events []*event.Event) *event.Event {
 	var notes []string
 	for _, ev := range events {
 		p, _ := payload.Read(ev)
-		if ev.Type == contract.TypeWeddingCancelled && !w.Cancelled {
+		if ev.Type == event.TypeWeddingCancelled && !w.Cancelled {
 			delete(p, payload.Reason)
 		}
 		if note := notesOf(p); note != "" {

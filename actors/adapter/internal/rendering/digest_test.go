@@ -14,9 +14,9 @@ import (
 // A digest is one message with a line per event. The mail carries the last invitation.
 func TestDigests(t *testing.T) {
 	t.Parallel()
-	moved := adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated)
+	moved := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	later := adaptertest.WithPayload(t, moved, map[string]any{"ceremonyTime": "2027-06-12T18:30:00+02:00"})
-	guests := adaptertest.SampleOf(t, "email", contract.TypeGuestCountChanged)
+	guests := adaptertest.SampleOf(t, "email", event.TypeGuestCountChanged)
 	events := []*event.Event{moved, later, guests}
 	whatsapp := adaptertest.Connect(t, "whatsapp", `{"phone_number_id":"106540352242922","to":"+33612345678","mode":"text"}`, event.Secrets{"access_token": {event.SecretOf("token")}})
 	for name, conn := range map[string]contract.Connection{"whatsapp": whatsapp, "slack": adaptertest.Connected(t, "slack"), "email": adaptertest.Connected(t, "email")} {

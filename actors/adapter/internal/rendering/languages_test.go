@@ -20,7 +20,7 @@ func connectIn(t *testing.T, vendor, language string) contract.Connection {
 
 func TestNoticesInTheReadersLanguage(t *testing.T) {
 	t.Parallel()
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated), map[string]any{
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated), map[string]any{
 		"ceremonyTime": "2026-08-01T16:00:00+02:00", "previousCeremonyTime": "2026-07-31", "notes": "Hi <3", "available": true, "venue": nil,
 	})
 	for language, want := range map[string]string{
@@ -59,7 +59,7 @@ func TestNoticesInTheReadersLanguage(t *testing.T) {
 // An outage message has the system's name in its heading and as the first WhatsApp template parameter.
 func TestOutageNotices(t *testing.T) {
 	t.Parallel()
-	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated), nil)
+	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated), nil)
 	ev.Type = event.OutageStarted
 	ev.Payload = json.RawMessage(`{"integrationId":"int_1","system":"Studio Cloud","since":"2027-06-12T14:02:00Z","waiting":12}`)
 	const want = "Ihr System nimmt nichts mehr an: Studio Cloud\nSeit: Samstag, 12. Juni 2027, 14:02\u00a0Uhr (UTC+00:00)\nEs warten: 12\n\n" +
@@ -81,13 +81,13 @@ func TestOutageNotices(t *testing.T) {
 // All English text has a translation in every other language.
 func TestTranslationsAreComplete(t *testing.T) {
 	t.Parallel()
-	moved := adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated)
+	moved := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	for _, language := range []string{"fr", "de", "es", "it"} {
 		own, english := connectIn(t, "email", language), connectIn(t, "email", "en")
 		for _, eventType := range []string{
-			contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeWeddingCancelled, contract.TypeGuestCountChanged, contract.TypeBookingConfirmed,
-			contract.TypeBookingUpdated, contract.TypeBookingCancelled, contract.TypeCapacityChanged, contract.TypeAvailabilityChanged, contract.TypeSetupChanged,
-			contract.TypeEventDetails, contract.TypeClientMessage, event.BurnStarted, event.BurnEnded, event.OutageStarted, event.OutageEnded,
+			event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeWeddingCancelled, event.TypeGuestCountChanged, event.TypeBookingConfirmed,
+			event.TypeBookingUpdated, event.TypeBookingCancelled, event.TypeCapacityChanged, event.TypeAvailabilityChanged, event.TypeSetupChanged,
+			event.TypeEventDetails, event.TypeClientMessage, event.BurnStarted, event.BurnEnded, event.OutageStarted, event.OutageEnded,
 		} {
 			ev := *moved
 			ev.Type = eventType

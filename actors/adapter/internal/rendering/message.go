@@ -11,7 +11,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
@@ -131,7 +130,7 @@ func (t *Builder) Build(ev *event.Event) (*Message, payload.Object, error) {
 	case ev.Current != nil:
 		t.describeWedding(n, ev, p)
 	default:
-		n.Cancels = ev.Type == contract.TypeWeddingCancelled || ev.Type == contract.TypeBookingCancelled
+		n.Cancels = ev.Type == event.TypeWeddingCancelled || ev.Type == event.TypeBookingCancelled
 		if lacksDate(ev, p) {
 			n.markPostponed()
 		}
@@ -160,8 +159,8 @@ func (t *Builder) describeWedding(n *Message, ev *event.Event, p payload.Object)
 	leads := s.leads(p)
 	n.rewritten = s.rewritten(p)
 	n.Unchanged = ev.Type == TypeDigest && !s.hasNews() && !w.Invite
-	weddingOff := n.Type == contract.TypeWeddingCancelled && w.Cancelled
-	bookingOff := n.Type == contract.TypeBookingCancelled && w.Withdrawn
+	weddingOff := n.Type == event.TypeWeddingCancelled && w.Cancelled
+	bookingOff := n.Type == event.TypeBookingCancelled && w.Withdrawn
 	n.Cancels = weddingOff || bookingOff
 	n.Cancelled, n.Withdrawn = w.Cancelled && w.Occasion != event.Removal, w.Withdrawn
 	changes := s.changes
@@ -174,9 +173,9 @@ func (t *Builder) describeWedding(n *Message, ev *event.Event, p payload.Object)
 	case leads:
 		n.lead(story, shown)
 	case w.Cancelled && (w.Net || ev.Type == event.WeddingUpdate):
-		n.retitle(n.Words.title(contract.TypeWeddingCancelled))
+		n.retitle(n.Words.title(event.TypeWeddingCancelled))
 	case w.Withdrawn && (w.Net || ev.Type == event.WeddingUpdate):
-		n.retitle(n.Words.title(contract.TypeBookingCancelled))
+		n.retitle(n.Words.title(event.TypeBookingCancelled))
 	case s.postpones && !s.ends():
 		n.markPostponed()
 	case w.Occasion == event.Incomplete:
@@ -320,7 +319,7 @@ func WeddingOf(ev *event.Event, p payload.Object) string {
 // message.
 func withSampleWedding(sample *event.Event, p payload.Object) *event.Event {
 	ev, w := *sample, &event.WeddingSummary{
-		Start: p.Scalar(payload.CeremonyTime), Place: p.Scalar(payload.Venue), Cancelled: sample.Type == contract.TypeWeddingCancelled,
+		Start: p.Scalar(payload.CeremonyTime), Place: p.Scalar(payload.Venue), Cancelled: sample.Type == event.TypeWeddingCancelled,
 	}
 	for _, f := range wording.Facts() {
 		if before := p.Scalar(previous(f.Field)); before != "" {
@@ -330,7 +329,7 @@ func withSampleWedding(sample *event.Event, p payload.Object) *event.Event {
 	if ev.Type == event.WeddingUpdate {
 		w.Occasion = event.Introduction
 	}
-	if ev.Type == contract.TypeBookingConfirmed {
+	if ev.Type == event.TypeBookingConfirmed {
 		w.Changes = append(w.Changes, event.FactChange{Fact: factBooking, Value: "confirmed"})
 	}
 	ev.Current = w

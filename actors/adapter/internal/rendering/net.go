@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
@@ -19,7 +18,7 @@ func (s *news) trueType() string {
 	case s.eventType == event.WeddingReminder, s.eventType == event.WeddingUpdate:
 		return s.eventType
 	case s.Cancelled:
-		return contract.TypeWeddingCancelled
+		return event.TypeWeddingCancelled
 	case s.typeHolds():
 		return s.eventType
 	}
@@ -31,17 +30,17 @@ func (s *news) typeHolds() bool {
 	start, moved := s.changes[payload.CeremonyTime]
 	switch {
 	case s.Withdrawn:
-		return s.eventType == contract.TypeBookingCancelled
-	case s.eventType == contract.TypeWeddingDateChanged:
+		return s.eventType == event.TypeBookingCancelled
+	case s.eventType == event.TypeWeddingDateChanged:
 		return moved || s.postpones
-	case s.eventType == contract.TypeWeddingCancelled, s.postpones, s.restored:
+	case s.eventType == event.TypeWeddingCancelled, s.postpones, s.restored:
 		return false
-	case s.eventType == contract.TypeBookingCancelled && s.booking != "":
+	case s.eventType == event.TypeBookingCancelled && s.booking != "":
 		return s.booking == factCancelled
-	case s.eventType == contract.TypeBookingConfirmed:
+	case s.eventType == event.TypeBookingConfirmed:
 		return s.booking != factCancelled
 	}
-	aboutDetail := slices.Contains([]string{contract.TypeGuestCountChanged, contract.TypeCapacityChanged, contract.TypeSetupChanged}, s.eventType)
+	aboutDetail := slices.Contains([]string{event.TypeGuestCountChanged, event.TypeCapacityChanged, event.TypeSetupChanged}, s.eventType)
 	return !aboutDetail || start.Previous+s.changes[payload.Venue].Previous == ""
 }
 
@@ -55,7 +54,7 @@ func (n *Message) follow(s *news, p payload.Object) {
 	if n.Type == s.eventType {
 		return
 	}
-	if s.eventType == contract.TypeWeddingCancelled || strings.HasPrefix(s.eventType, "booking.") { // these fields are about a former status
+	if s.eventType == event.TypeWeddingCancelled || strings.HasPrefix(s.eventType, "booking.") { // these fields are about a former status
 		delete(p, payload.Reason)
 		delete(p, payload.Status)
 	}

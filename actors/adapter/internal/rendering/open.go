@@ -3,14 +3,13 @@ package rendering
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
 // lacksDate reports whether an event changes the wedding's date without naming a new one.
 func lacksDate(ev *event.Event, p payload.Object) bool {
-	return ev.Type == contract.TypeWeddingDateChanged && !p.Has(payload.CeremonyTime) && !p.Has(payload.WeddingDate)
+	return ev.Type == event.TypeWeddingDateChanged && !p.Has(payload.CeremonyTime) && !p.Has(payload.WeddingDate)
 }
 
 // isOpen reports whether the fact of a payload field has had a value, and is now to be announced.

@@ -9,7 +9,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
@@ -199,7 +198,7 @@ func (t *story) startEntry(c event.FactChange) entry {
 func (t *story) movesDate() bool {
 	c, changed := t.changes[payload.CeremonyTime]
 	value, before := t.readChange(c)
-	announced := t.eventType == contract.TypeWeddingDateChanged || t.Occasion == event.Difference
+	announced := t.eventType == event.TypeWeddingDateChanged || t.Occasion == event.Difference
 	firstDate := before.IsZero() && !announced
 	onlyTime := sameDay(value.Time, before.Time) && !value.AllDay
 	return changed && !firstDate && !onlyTime

@@ -198,7 +198,7 @@ func TestTestMessagesAreMarked(t *testing.T) {
 		adaptertest.Has(t, adaptertest.Sent(t, conn, ev), "![TEST]")
 		ev.Test = true
 		adaptertest.Has(t, adaptertest.Sent(t, conn, ev), "[TEST] ", "This is only a test", "!"+adaptertest.TestToken, "!VCALENDAR")
-		sample := *adaptertest.SampleOf(t, "email", contract.TypeTimelineUpdated)
+		sample := *adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 		sample.Test = true
 		adaptertest.Has(t, adaptertest.Sent(t, conn, &sample), "[TEST] Amélie", "20 Jun. Ceremony: 16:00 (was 15:00)", "!VCALENDAR")
 	}
@@ -262,12 +262,12 @@ func TestDigestsNeverCutACancellation(t *testing.T) {
 		return func(w *event.WeddingSummary) { w.ID, w.Couple = fmt.Sprint("w", i), fmt.Sprint("Couple ", i) }
 	}
 	for i := range 60 {
-		events = append(events, adaptertest.AnHourLater(other(i)), adaptertest.SampleOf(t, "email", contract.TypeGuestCountChanged))
+		events = append(events, adaptertest.AnHourLater(other(i)), adaptertest.SampleOf(t, "email", event.TypeGuestCountChanged))
 	}
 	for i := range 6 {
 		events = append(events, cancellation(other(100+i)))
 	}
-	events = append(events, adaptertest.SampleOf(t, "email", contract.TypeWeddingCancelled)) // it has no wedding
+	events = append(events, adaptertest.SampleOf(t, "email", event.TypeWeddingCancelled)) // it has no wedding
 	for name, conn := range channels(t) {
 		text := adaptertest.Sent(t, conn, events...)
 		if adaptertest.Has(t, text, "Wedding cancelled: Amélie"); name != "text" { // a WhatsApp text has room for all

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -50,8 +49,8 @@ func Events(types ...string) []event.Event {
 // Types returns the sample event types for adapters that accept every type.
 func Types() []string {
 	return []string{
-		contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeGuestCountChanged, contract.TypeCapacityChanged,
-		contract.TypeBookingConfirmed, contract.TypeWeddingCancelled,
+		event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeGuestCountChanged, event.TypeCapacityChanged,
+		event.TypeBookingConfirmed, event.TypeWeddingCancelled,
 	}
 }
 

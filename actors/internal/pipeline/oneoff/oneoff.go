@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -25,9 +26,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
 )
-
-// ErrUntestable means that the integration has no external vendor, has no sample to test with, or cannot encode it.
-var ErrUntestable = errors.New("actors: cannot send a test message")
 
 // maxTestWait limits how long a test waits for a shared account's rate limit, and then for a call slot.
 const maxTestWait = 3 * time.Second
@@ -80,11 +78,11 @@ func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 func (s *Sender) TellTo(ctx context.Context, entry *registry.Entry, ev event.Event, recipient string) (event.Attempt, error) {
 	in, now := &entry.Integration, s.Now().UTC()
 	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
-	ev.Test = !slices.Contains([]string{adapter.TypeAddressCode, adapter.TypeTeamInvitation, adapter.TypeWeddingLinks}, ev.Type)
+	ev.Test = !slices.Contains([]string{event.TypeAddressCode, event.TypeTeamInvitation, event.TypeWeddingLinks}, ev.Type)
 	if ev.Test {
 		ctx = delivery.WithNewLogin(ctx)
 	}
-	if ev.Type == adapter.TypeAddressCode {
+	if ev.Type == event.TypeAddressCode {
 		ctx = priority.NewContext(ctx, priority.Urgent)
 	}
 	d := routing.NewDelivery(&ev, in, in.Owner, now)
@@ -94,7 +92,7 @@ func (s *Sender) TellTo(ctx context.Context, entry *registry.Entry, ev event.Eve
 		return event.Attempt{}, err
 	}
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, &ev); err != nil {
-		return event.Attempt{}, fmt.Errorf("%w: %s: %w", ErrUntestable, routing.Reason(err), err)
+		return event.Attempt{}, fmt.Errorf("%w: %s: %w", contract.ErrUntestable, routing.Reason(err), err)
 	}
 	refusal, err := s.admitTest(ctx, in, d)
 	if err != nil {
@@ -157,7 +155,7 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.
 // isSignInCode reports whether a message is a code that no owner has asked for. Such codes have limits of their own. They are
 // outside the account's rate and ceiling, so that other messages cannot lock people out, and codes cannot displace messages.
 func isSignInCode(in *event.Integration, d *event.Delivery) bool {
-	return d.EventType == adapter.TypeAddressCode && in.Tenant() == ""
+	return d.EventType == event.TypeAddressCode && in.Tenant() == ""
 }
 
 // addressToOwner replaces the owner IDs in a sample with the integration's own, so that the vendor never sees another owner.
@@ -179,13 +177,13 @@ func addressToOwner(ev *event.Event, owner map[string]string) {
 
 func sampleOf(vendor adapter.Description, eventType string) (event.Event, error) {
 	if vendor.Internal {
-		return event.Event{}, fmt.Errorf("%w: %s publishes to a wedsync channel, where users would see the sample; use a preview instead", ErrUntestable, vendor.Vendor)
+		return event.Event{}, fmt.Errorf("%w: %s publishes to a wedsync channel, where users would see the sample; use a preview instead", contract.ErrUntestable, vendor.Vendor)
 	}
 	if at := slices.IndexFunc(vendor.Samples, func(ev event.Event) bool { return eventType == "" || ev.Type == eventType }); at >= 0 {
 		return vendor.Samples[at], nil
 	}
 	types := collect.Map(vendor.Samples, func(ev event.Event) string { return ev.Type })
-	return event.Event{}, fmt.Errorf("%w: %s has no sample of type %.80q; available types: %v", ErrUntestable, vendor.Vendor, eventType, types)
+	return event.Event{}, fmt.Errorf("%w: %s has no sample of type %.80q; available types: %v", contract.ErrUntestable, vendor.Vendor, eventType, types)
 }
 
 // TellNow sends an event to its mapped integrations, regardless of any limits. It skips the delivery IDs in told, and

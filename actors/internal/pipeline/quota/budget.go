@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
@@ -176,7 +175,7 @@ func (a *Accounts) ChargeReminder(ctx context.Context, person, id string, limit 
 
 // isEssential reports whether events of a type are sent even if the budget is spent.
 func isEssential(eventType string) bool {
-	return eventType == adapter.TypeWeddingCancelled || eventType == adapter.TypeBookingCancelled || eventType == adapter.TypeWeddingDateChanged
+	return eventType == event.TypeWeddingCancelled || eventType == event.TypeBookingCancelled || eventType == event.TypeWeddingDateChanged
 }
 
 // alertsPlanner reports whether a delivery is a notice for a planner, such as a decline. It is sent even if the budget is spent.

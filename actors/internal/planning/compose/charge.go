@@ -46,7 +46,7 @@ func (c *Composer) warnUnchecked(ctx context.Context, d *event.Delivery, err err
 // Screen leaves out the recipients who want no more messages. If there is nobody to send to, it returns the verdict
 // instead. A verification code is always sent, so that people can subscribe again.
 func (c *Composer) Screen(ctx context.Context, d *event.Delivery) (*event.Delivery, *adapter.Verdict) {
-	if d.EventType == adapter.TypeAddressCode {
+	if d.EventType == event.TypeAddressCode {
 		return d, nil
 	}
 	refusing, others, reason, err := c.Weddings.Refusals(ctx, d)

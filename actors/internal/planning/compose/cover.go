@@ -183,7 +183,7 @@ func settles(l *keeper.MessageContent, stated event.Fact) bool {
 // fits reports whether one message can show all the text of some events. It has one value of each field but the notes.
 func fits(parts []part, category event.Category) bool {
 	room := otherText
-	if adapter.ReachOf(category).Address == adapter.AddressEmail {
+	if adapter.ReachOf(category).Address == event.AddressEmail {
 		room = mailText
 	}
 	shown := fields{}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -87,7 +86,7 @@ func (c *Composer) notesOf(ctx context.Context, d *event.Delivery, wedding strin
 // cancellationPart returns the removal from a deleted wedding as the cancellation of a booking, with the facts that its event has kept.
 func cancellationPart(m *messageBuilder) part {
 	ev := *m.Delivery.Event
-	ev.Type = adapter.TypeBookingCancelled
+	ev.Type = event.TypeBookingCancelled
 	return part{event: &ev, match: registry.Match{Entry: m.entry}}
 }
 
@@ -103,7 +102,7 @@ func (c *Composer) noticePart(m *messageBuilder, l *keeper.MessageContent, notes
 	d := m.Delivery
 	p := part{match: registry.Match{Entry: m.entry}, event: &event.Event{
 		V: event.Version, ID: d.EventID, Seq: d.EventSeq, Channel: d.Channel, Source: "api",
-		Type: cmp.Or(l.Type, adapter.TypeTimelineUpdated), Payload: l.Payload,
+		Type: cmp.Or(l.Type, event.TypeTimelineUpdated), Payload: l.Payload,
 		OccurredAt: d.AcceptedAt, AcceptedAt: d.AcceptedAt, CorrelationID: d.CorrelationID, WeddingID: l.WeddingID,
 	}}
 	if origin.KindOf(d) == origin.KindReminder {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -78,7 +77,7 @@ func (p part) hasText() bool {
 }
 
 func (p part) cancels() bool {
-	return p.event.Type == adapter.TypeWeddingCancelled || p.event.Type == adapter.TypeBookingCancelled
+	return p.event.Type == event.TypeWeddingCancelled || p.event.Type == event.TypeBookingCancelled
 }
 
 // addsText reports whether a routed event or its mapping may say more than the message content does.
@@ -102,9 +101,9 @@ func (p part) current(l *keeper.MessageContent) *event.Event {
 		_, isField := fact.Named(stated.Name)
 		return isField && !slices.ContainsFunc(l.Facts, func(f event.Fact) bool { return f.Name == stated.Name && agree(stated, f) })
 	})
-	reversed := ev.Type == adapter.TypeWeddingCancelled && !l.Summary.Cancelled
+	reversed := ev.Type == event.TypeWeddingCancelled && !l.Summary.Cancelled
 	if p.bookingReversed(l) {
-		ev.Type, reversed = adapter.TypeBookingUpdated, true
+		ev.Type, reversed = event.TypeBookingUpdated, true
 	}
 	if len(outdated) == 0 && !reversed {
 		return &ev
@@ -184,7 +183,7 @@ func outliving(parts []part) (left []part) {
 			text.take(all, "coupleId")
 			text.take(all, "coupleName")
 			ev := *p.event
-			ev.Type, ev.Payload = adapter.TypeEventDetails, text.encode()
+			ev.Type, ev.Payload = event.TypeEventDetails, text.encode()
 			left = append(left, part{event: &ev, match: p.match.Reapply(&ev), dismissed: p.dismissed})
 		}
 	}

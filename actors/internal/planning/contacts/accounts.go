@@ -84,7 +84,7 @@ func readAddress(vendor, text, country string) (string, *event.FieldError) {
 	if !ok {
 		return "", &event.FieldError{Field: "account", Reason: vendor + " cannot send to an address; choose an integration that notifies people"}
 	}
-	if number, err := address.ParsePhone(text, country); err == nil && a.Describe().Reach.Address == adapter.AddressPhone {
+	if number, err := address.ParsePhone(text, country); err == nil && a.Describe().Reach.Address == event.AddressPhone {
 		text = number.Value
 	}
 	if err := to.CheckRecipient(text); err != nil {

@@ -56,12 +56,12 @@ const (
 )
 
 // takes reports whether the address is one of the given kind.
-func (a *ContactAddress) takes(kind adapter.AddressKind) bool {
+func (a *ContactAddress) takes(kind event.AddressKind) bool {
 	return adapter.ReachByKind(a.Kind).Address == kind
 }
 
 // First returns the contact's first address of a kind, or "".
-func (c *Contact) First(kind adapter.AddressKind) string {
+func (c *Contact) First(kind event.AddressKind) string {
 	return collect.First(c.Addresses, func(a ContactAddress) bool { return a.takes(kind) }).Address
 }
 

@@ -74,10 +74,10 @@ func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p 
 			if tx.before == nil {
 				c.Prefers = by.Prefers
 			}
-			if err := tx.give(c, methods, adapter.AddressEmail, given.email); err != nil {
+			if err := tx.give(c, methods, event.AddressEmail, given.email); err != nil {
 				return err.In("email")
 			}
-			if err := tx.give(c, methods, adapter.AddressPhone, given.mobile); err != nil {
+			if err := tx.give(c, methods, event.AddressPhone, given.mobile); err != nil {
 				return err.In("mobile")
 			}
 			return nil
@@ -106,12 +106,12 @@ func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p 
 }
 
 // give adds an address that came with a participant to c. methods are the ways in which the participant is reached now.
-func (tx *transaction) give(c *Contact, methods []tracking.Method, kind adapter.AddressKind, text string) *event.FieldError {
+func (tx *transaction) give(c *Contact, methods []tracking.Method, kind event.AddressKind, text string) *event.FieldError {
 	if text == "" {
 		return nil
 	}
 	parsed, err := address.ParseEmail(text)
-	if kind == adapter.AddressPhone {
+	if kind == event.AddressPhone {
 		parsed, err = address.ParsePhone(text, tx.by.Country)
 	}
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -23,10 +22,10 @@ func (s *Service) Put(ctx context.Context, by Editor, owner map[string]string, e
 			if err := edit(c); err != nil {
 				return err
 			}
-			if err := tx.giveOrWithdraw(c, adapter.AddressEmail, email); err != nil {
+			if err := tx.giveOrWithdraw(c, event.AddressEmail, email); err != nil {
 				return err.In("email")
 			}
-			if err := tx.giveOrWithdraw(c, adapter.AddressPhone, mobile); err != nil {
+			if err := tx.giveOrWithdraw(c, event.AddressPhone, mobile); err != nil {
 				return err.In("mobile")
 			}
 			return nil
@@ -34,7 +33,7 @@ func (s *Service) Put(ctx context.Context, by Editor, owner map[string]string, e
 	})
 }
 
-func (tx *transaction) giveOrWithdraw(c *Contact, kind adapter.AddressKind, text *string) *event.FieldError {
+func (tx *transaction) giveOrWithdraw(c *Contact, kind event.AddressKind, text *string) *event.FieldError {
 	switch {
 	case text == nil:
 		return nil

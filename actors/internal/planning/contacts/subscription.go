@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -40,7 +39,7 @@ func (w *Preferences) target(integration string) event.Target {
 		t.Digest = &event.Digest{Window: w.Window}
 	}
 	if w.Urgent && w.Holds() {
-		t.Critical = []string{adapter.TypeWeddingCancelled, adapter.TypeWeddingDateChanged}
+		t.Critical = []string{event.TypeWeddingCancelled, event.TypeWeddingDateChanged}
 	}
 	return t
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -58,7 +57,7 @@ func cluesIn(eventType string, payload wedding.Payload) (dates, places []clue) {
 		return value
 	}
 	start := text("previousCeremonyTime")
-	if start == "" && eventType != adapter.TypeWeddingDateChanged {
+	if start == "" && eventType != event.TypeWeddingDateChanged {
 		start = cmp.Or(text("ceremonyTime"), text("weddingDate"))
 	}
 	if moment, invalid := event.ReadMoment(start); invalid == nil {

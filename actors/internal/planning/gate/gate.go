@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -114,7 +113,7 @@ func (g *Gate) addressProblems(ev *event.Event, st *facts.Statement) map[string]
 			"the wedding %q belongs to another couple than %q, who have a wedding of their own; correct one of the IDs", names[0].ID, couple.ID)}
 	}
 	anonymous := facts.StatedBooking(st) == facts.BookingPrefix && ev.Copies <= 1
-	if anonymous && (ev.Type == adapter.TypeBookingCancelled || strings.HasPrefix(ev.Channel, "supplier:")) {
+	if anonymous && (ev.Type == event.TypeBookingCancelled || strings.HasPrefix(ev.Channel, "supplier:")) {
 		return map[string]string{wedding.SubjectEvent: ev.Type + " does not say whose booking it is; add the supplierId to the payload"}
 	}
 	return nil

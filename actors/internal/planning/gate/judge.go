@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -70,7 +69,7 @@ func (g *Gate) consult(ctx context.Context, v *verdict, ev *event.Event, batch [
 		return v
 	}
 	first := g.compare(ctx, *v, ev, w)
-	if !first.intervenes() && ev.Type != adapter.TypeWeddingDateChanged {
+	if !first.intervenes() && ev.Type != event.TypeWeddingDateChanged {
 		return first
 	}
 	if w, err = g.Weddings.Latest(ctx, ev, v.statement, batch); err != nil {
@@ -153,10 +152,10 @@ func warningFor(w *wedding.Wedding, st *facts.Statement) string {
 	if outdated := w.Outdated(st); len(outdated) > 0 {
 		warnings = append(warnings, "unchanged, because the wedding has values that are newer than occurredAt: "+inWords(outdated))
 	}
-	if supplier := facts.BookedSupplier(st); st.Event.Type == adapter.TypeBookingCancelled && supplier != nil && w.ParticipantOf(supplier) == nil {
+	if supplier := facts.BookedSupplier(st); st.Event.Type == event.TypeBookingCancelled && supplier != nil && w.ParticipantOf(supplier) == nil {
 		warnings = append(warnings, supplier.String()+" is not a participant, so check the ID")
 	}
-	if st.Event.Type == adapter.TypeWeddingCancelled && w.V == 0 && len(w.Facts) == 0 {
+	if st.Event.Type == event.TypeWeddingCancelled && w.V == 0 && len(w.Facts) == 0 {
 		warnings = append(warnings, fmt.Sprintf("wedding %q was unknown, so check the ID", st.Named()[0].ID))
 	}
 	return strings.Join(warnings, "; ")
@@ -176,7 +175,7 @@ func isRoutine(entry *wedding.Entry, st *facts.Statement) bool {
 	}
 	bySupplier := facts.BySupplier(st) && (entry.Agency == "" || st.Author[event.AgencyVar] != entry.Agency)
 	late := st.Stamp.Accepted-st.Stamp.At > lateFrom.Microseconds()
-	if bySupplier || late || slices.Contains([]string{adapter.TypeWeddingDateChanged, adapter.TypeCapacityChanged, adapter.TypeBookingCancelled}, st.Event.Type) {
+	if bySupplier || late || slices.Contains([]string{event.TypeWeddingDateChanged, event.TypeCapacityChanged, event.TypeBookingCancelled}, st.Event.Type) {
 		return false
 	}
 	values := st.Values()

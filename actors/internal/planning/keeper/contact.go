@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
@@ -55,7 +56,7 @@ func (d *Directory) Complete(p *team.Participant, methods []tracking.Method) *te
 }
 
 func isPhone(m tracking.Method) bool {
-	return adapter.ReachByKind(m.Kind).Address == adapter.AddressPhone && address.ResemblesPhone(m.Contact)
+	return adapter.ReachByKind(m.Kind).Address == event.AddressPhone && address.ResemblesPhone(m.Contact)
 }
 
 // minNationalDigits is the length from which a number without a country code identifies a phone.

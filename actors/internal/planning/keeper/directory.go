@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -55,7 +56,7 @@ func (d *Directory) Methods(w *wedding.Wedding, p *team.Participant) (methods []
 			}
 			in := &match.Entry.Integration
 			for _, a := range d.Addresses(&event.Delivery{Integration: in.ID, Recipient: match.Recipient}) {
-				add(a, match.Quiet(adapter.TypeTimelineUpdated))
+				add(a, match.Quiet(event.TypeTimelineUpdated))
 			}
 		}
 	}
@@ -135,6 +136,7 @@ func (d *Directory) Describe(a tracking.Address) (tracking.Method, bool) {
 		in := &entry.Integration
 		if vendor, err := adapter.Lookup(in.Vendor); err == nil && !vendor.Describe().Internal {
 			m = tracking.Method{Address: a, Kind: KindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
+			m.AddressKind = contract.ReachOf(in.Category).Address
 			m.Calendar, m.Ended = in.Category == event.CalendarSync, in.Paused.NeedsConsent()
 		}
 		if m.Kind == tracking.KindSystem {

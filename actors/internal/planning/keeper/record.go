@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -141,7 +141,7 @@ func (s *Service) CheckRecordFree(ctx context.Context, key, integration, id stri
 // describeRecords completes the method of a system that keeps records.
 func describeRecords(m *tracking.Method, entry *registry.Entry) {
 	conn, _ := entry.Connection() // nil if it is misconfigured
-	if format := record.FormatOf(conn); format != nil {
+	if format := contract.FormatOf(conn); format != nil {
 		m.Link, m.Destination = format.Link, DestinationOf(&entry.Integration)
 	}
 }

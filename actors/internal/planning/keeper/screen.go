@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -42,7 +41,7 @@ func isProducts(ev *event.Event) bool { return ev.Author != nil && len(ev.Author
 
 // current is like Latest, but takes the stored wedding if that admits the author of an event that leaves the date alone.
 func (s *Service) current(ctx context.Context, ev *event.Event, st *facts.Statement) (*wedding.Wedding, error) {
-	if ev.Type != adapter.TypeWeddingDateChanged {
+	if ev.Type != event.TypeWeddingDateChanged {
 		if w, err := s.Saved(ctx, st); w != nil || err != nil {
 			return w, err
 		}

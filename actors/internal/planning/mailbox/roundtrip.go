@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/oneoff"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/backoff"
 )
@@ -52,7 +52,7 @@ func (s *Service) Test(ctx context.Context, id string) (RoundTrip, error) {
 		return RoundTrip{}, err
 	}
 	if a == nil {
-		return RoundTrip{}, fmt.Errorf("%w: %s has no mailbox of its own; set imap_host on its mail account", oneoff.ErrUntestable, id)
+		return RoundTrip{}, fmt.Errorf("%w: %s has no mailbox of its own; set imap_host on its mail account", contract.ErrUntestable, id)
 	}
 	trip, err := s.roundTrip(ctx, a)
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package records connects the systems that keep a record of each wedding (see [record.Writer]) to the stored weddings. It gives
+// Package records connects the systems that keep a record of each wedding (see [contract.RecordWriter]) to the stored weddings. It gives
 // each attempt the current wedding, and removes the echoes of those attempts from webhooks. It starts no goroutines.
 package records
 
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
@@ -29,7 +30,7 @@ type Service struct {
 
 // Attempt is a connection for one attempt, which writes a delivery's wedding as it is now.
 type Attempt struct {
-	record.Writer
+	contract.RecordWriter
 	wedding *record.Wedding // nil if the event is sent as it is
 	written *tracking.Written
 	err     error
@@ -37,7 +38,7 @@ type Attempt struct {
 
 // Prepare reads the wedding for an attempt. It returns nil if the delivery needs none.
 func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) *Attempt {
-	writer, ok := conn.(record.Writer)
+	writer, ok := conn.(contract.RecordWriter)
 	if !ok || writer.Format() == nil {
 		return nil
 	}
@@ -46,9 +47,9 @@ func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event
 	}
 	entry, ok := s.Registry.Lookup(d.Integration)
 	if !ok {
-		return &Attempt{Writer: writer, err: errors.New("the integration has been deleted")}
+		return &Attempt{RecordWriter: writer, err: errors.New("the integration has been deleted")}
 	}
-	p := preparation{Service: s, in: &entry.Integration, delivery: d, retry: retry, attempt: &Attempt{Writer: writer}}
+	p := preparation{Service: s, in: &entry.Integration, delivery: d, retry: retry, attempt: &Attempt{RecordWriter: writer}}
 	p.attempt.err = s.patiently(ctx, "reading a wedding for its record", p.run)
 	return p.attempt
 }
@@ -80,17 +81,17 @@ func (a *Attempt) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	case a.err != nil:
 		return nil, a.err
 	case a.wedding == nil:
-		return a.Writer.Call(d, now)
+		return a.RecordWriter.Call(d, now)
 	}
 	return a.CallFor(d, a.wedding, now)
 }
 
 // Exchange performs the result of Call.
 func (a *Attempt) Exchange(ctx context.Context, call *event.Call, now time.Time, do adapter.Doer) *event.Answer {
-	if exchanger, ok := a.Writer.(record.Exchanger); ok && a.wedding != nil {
+	if exchanger, ok := a.RecordWriter.(contract.RecordExchanger); ok && a.wedding != nil {
 		return exchanger.ExchangeFor(ctx, call, a.wedding, now, do)
 	}
-	return adapter.Exchange(ctx, a.Writer, call, now, do)
+	return adapter.Exchange(ctx, a.RecordWriter, call, now, do)
 }
 
 // Written returns what the attempt has written, or nil if that is what its delivery states.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -49,7 +50,7 @@ func (p *preparation) link(ctx context.Context, w *wedding.Wedding) error {
 
 // named returns the record that the delivery's event has named, or "".
 func (p *preparation) named() string {
-	if booking, ok := p.attempt.Writer.(record.Booking); ok {
+	if booking, ok := p.attempt.RecordWriter.(contract.Booking); ok {
 		return booking.RecordOf(p.delivery)
 	}
 	return ""
@@ -88,7 +89,7 @@ func (p *preparation) claim(ctx context.Context, w *wedding.Wedding, id string) 
 	if len(owner) == 0 || owner.Couple() != "" || p.named() != "" {
 		return store(ctx)
 	}
-	if _, booking := p.attempt.Writer.(record.Booking); booking && p.attempt.wedding.Values[record.FactStart] != "" {
+	if _, booking := p.attempt.RecordWriter.(contract.Booking); booking && p.attempt.wedding.Values[record.FactStart] != "" {
 		p.attempt.wedding.Claim = store
 		return nil
 	}

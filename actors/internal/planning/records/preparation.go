@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
@@ -178,7 +179,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 	if p.retry {
 		p.allowForEarlierAttempts(w)
 	}
-	if _, ok := a.Writer.(record.Booking); ok {
+	if _, ok := a.RecordWriter.(contract.Booking); ok {
 		a.written.Compared = system.Compare(a.wedding, d.AcceptedAt)
 		a.written.Webhooks = system.Recipient.Record.Received
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
@@ -20,11 +21,11 @@ import (
 // Decode decodes a verified webhook, and changes nothing. If the system keeps records, its messages state only the changed values. A
 // message that only echoes a write is withheld, and so is one that must wait until its record has been read.
 func (s *Service) Decode(ctx context.Context, in *event.Integration, receiver adapter.Receiver, r *adapter.Inbound) (adapter.Reception, error) {
-	if booking, ok := receiver.(record.Booking); ok {
+	if booking, ok := receiver.(contract.Booking); ok {
 		return s.decodeBooking(ctx, in, booking, r)
 	}
 	got, err := receiver.Decode(r)
-	if writer, ok := receiver.(record.Writer); err != nil || !ok || writer.Format() == nil {
+	if writer, ok := receiver.(contract.RecordWriter); err != nil || !ok || writer.Format() == nil {
 		return got, err
 	}
 	for i := range got.Messages {
@@ -56,7 +57,7 @@ func cancelledByOthers(w *wedding.Wedding, integration string) bool {
 }
 
 // decodeBooking decodes a webhook that names its wedding only by the vendor's record.
-func (s *Service) decodeBooking(ctx context.Context, in *event.Integration, booking record.Booking, r *adapter.Inbound) (adapter.Reception, error) {
+func (s *Service) decodeBooking(ctx context.Context, in *event.Integration, booking contract.Booking, r *adapter.Inbound) (adapter.Reception, error) {
 	got, change, err := booking.DecodeChange(r)
 	if err != nil || len(got.Messages) == 0 {
 		return got, err
@@ -89,7 +90,7 @@ func (s *Service) canRead(w *wedding.Wedding, integration string, change record.
 
 // bookedWedding returns the wedding of a booking, if any, and names it in the message. It reports false if the integration is not
 // meant for that booking. configured is the record in its settings.
-func (s *Service) bookedWedding(ctx context.Context, in *event.Integration, m *adapter.Message, id, configured string) (*wedding.Wedding, bool, error) {
+func (s *Service) bookedWedding(ctx context.Context, in *event.Integration, m *event.Message, id, configured string) (*wedding.Wedding, bool, error) {
 	linked, err := s.LinkedTo(ctx, in.ID, id)
 	if err != nil {
 		return nil, false, err
@@ -113,7 +114,7 @@ func (s *Service) bookedWedding(ctx context.Context, in *event.Integration, m *a
 }
 
 // weddingOf returns the wedding that a message is about, or nil if the integration's owner works on no such wedding.
-func (s *Service) weddingOf(ctx context.Context, in *event.Integration, m *adapter.Message) (*wedding.Wedding, error) {
+func (s *Service) weddingOf(ctx context.Context, in *event.Integration, m *event.Message) (*wedding.Wedding, error) {
 	ev := event.Event{Channel: in.Channel, Payload: m.Payload, WeddingID: m.WeddingID}
 	names := ev.WeddingNames(in.Owner)
 	if m.Err != nil || len(names) == 0 {
@@ -130,7 +131,7 @@ func (s *Service) weddingOf(ctx context.Context, in *event.Integration, m *adapt
 }
 
 // screen amends a message by a copy of its wedding. The wedding itself learns of the message once that is stored.
-func (s *Service) screen(integration string, w *wedding.Wedding, m *adapter.Message, change *record.Change) {
+func (s *Service) screen(integration string, w *wedding.Wedding, m *event.Message, change *record.Change) {
 	system, hook := w.System(tracking.Address{Integration: integration}), recordsync.ReadWebhook(m, change)
 	found := system.Screen(hook, s.Now())
 	m.Withheld = !system.Amend(m, hook, found)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -57,7 +58,7 @@ func answeredMembership(signal *adapter.Signal, memberships []membership) (*memb
 
 // provenVersion reports whether a mail has the proof of a message that was sent one way, and returns that message's version.
 func provenVersion(signal *adapter.Signal, w *wedding.Wedding, sent way) (uint64, bool) {
-	if signal.Proof == "" || adapter.ReachByKind(sent.Kind).Address != adapter.AddressEmail {
+	if signal.Proof == "" || adapter.ReachByKind(sent.Kind).Address != event.AddressEmail {
 		return 0, false
 	}
 	for version, token := range w.RecentTokens(sent.person, sent.To) {

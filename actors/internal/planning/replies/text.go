@@ -25,7 +25,7 @@ func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal
 	if err != nil {
 		return false, err
 	}
-	if adapter.ReachOf(in.Category).Address == adapter.AddressEmail {
+	if adapter.ReachOf(in.Category).Address == event.AddressEmail {
 		return from.handleMail(ctx, signal, &quoted)
 	}
 	trusted := signal.Kind == adapter.SignalReply && byPerson(signal) && !quoted.doubtful

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -82,7 +81,7 @@ func (ed *Editor) Announce(changes map[string]json.RawMessage) ([]facts.Announce
 			maps.DeleteFunc(all[i].Items, func(name, _ string) bool { return !facts.IsSchedulePart(name) })
 		}
 		for _, name := range append([]string{facts.Start, facts.Status}, a.Facts...) {
-			if _, isNew := stated[name]; !isNew && (name != facts.Status || a.Type == adapter.TypeWeddingDateChanged) {
+			if _, isNew := stated[name]; !isNew && (name != facts.Status || a.Type == event.TypeWeddingDateChanged) {
 				collect.Put(&all[i].Repeats, name, ed.Facts.ClaimOf(name).Stamp)
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 )
@@ -51,7 +50,7 @@ func Announce(id string, values, before map[string]string, start string, moved b
 		all[i].Payload, _ = event.Encode(payloads[string(a.Payload)]) // every value is valid JSON
 	}
 	// A set-up time must follow the date that it belongs to, and a cancellation everything else.
-	rank := map[string]int{adapter.TypeSetupChanged: 1, adapter.TypeWeddingCancelled: 2}
+	rank := map[string]int{event.TypeSetupChanged: 1, event.TypeWeddingCancelled: 2}
 	slices.SortStableFunc(all, func(a, b Announcement) int { return rank[a.Type] - rank[b.Type] })
 	return all
 }
@@ -60,19 +59,19 @@ func Announce(id string, values, before map[string]string, start string, moved b
 func EventTypeFor(name string, values map[string]string, moved bool) string {
 	switch {
 	case IsBooking(name) && values[name] == Cancelled:
-		return adapter.TypeBookingCancelled
+		return event.TypeBookingCancelled
 	case IsBooking(name):
-		return adapter.TypeBookingConfirmed
+		return event.TypeBookingConfirmed
 	case name == Status && values[name] == Cancelled:
-		return adapter.TypeWeddingCancelled
+		return event.TypeWeddingCancelled
 	case name == Capacity && values[name] == "" && slices.Contains(slices.Collect(maps.Keys(values)), Place): // it goes with its venue
 		return EventTypeFor(Place, values, moved)
 	case Declared(name).Event != "":
 		return Declared(name).Event
 	case moved, values[Status] == Planned:
-		return adapter.TypeWeddingDateChanged
+		return event.TypeWeddingDateChanged
 	}
-	return adapter.TypeTimelineUpdated
+	return event.TypeTimelineUpdated
 }
 
 func newPayload(id, eventType, start string) map[string]json.RawMessage {
@@ -127,7 +126,7 @@ func (fs Set) WithContext(a Announcement) []string {
 	if len(names) < len(a.Facts) || RepeatsStart(a.Type) && !fs.Start().IsZero() {
 		names = append(names, fs.StartFact())
 	}
-	if a.Type == adapter.TypeWeddingDateChanged && !slices.Contains(names, Status) {
+	if a.Type == event.TypeWeddingDateChanged && !slices.Contains(names, Status) {
 		names = append(names, Status)
 	}
 	return names
@@ -135,5 +134,5 @@ func (fs Set) WithContext(a Announcement) []string {
 
 // ChangeTypes returns the types of a wedding's main changes. An address is a contact method if a mapping routes any of them there.
 func ChangeTypes() []string {
-	return []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged}
+	return []string{event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeWeddingCancelled, event.TypeGuestCountChanged}
 }

@@ -3,7 +3,6 @@ package facts
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -14,8 +13,8 @@ const contextAt = DissentAt + 1
 // givesContext reports whether an event has a built-in type that is about something else than the facts that it mentions.
 func givesContext(ev *event.Event) bool {
 	switch ev.Type {
-	case adapter.TypeClientMessage, event.TypeClientProfile, adapter.TypeAvailabilityChanged, adapter.TypeDeliveryStatus,
-		adapter.TypeMessageReceived, adapter.TypeMessageEdited, adapter.TypeMessageDeleted, adapter.TypeReactionReceived:
+	case event.TypeClientMessage, event.TypeClientProfile, event.TypeAvailabilityChanged, event.TypeDeliveryStatus,
+		event.TypeMessageReceived, event.TypeMessageEdited, event.TypeMessageDeleted, event.TypeReactionReceived:
 		return !ev.OwnIntent().Declared
 	}
 	return false

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/spelling"
@@ -37,7 +37,7 @@ func resembles(name, known string) bool {
 // MeantUpdate returns the built-in update of which an event type is a near miss, or "".
 func MeantUpdate(eventType string) string {
 	if eventType == "wedding.postponed" || eventType == "wedding.rescheduled" {
-		return adapter.TypeWeddingDateChanged
+		return event.TypeWeddingDateChanged
 	}
 	return collect.First(updates, func(update string) bool {
 		return update[0] == eventType[0] && update != eventType && resembles(plain(eventType), plain(update))
@@ -95,7 +95,7 @@ func isMisspelledSupplier(eventType, field string) bool {
 // current one, except in a change of the date, which plans the wedding again.
 func statusProblem(eventType string, payload map[string]json.RawMessage, current string) string {
 	status, _ := fact.Text.Read(payload[Status]) // any other value is the product's own
-	changesDate := eventType == adapter.TypeWeddingDateChanged
+	changesDate := eventType == event.TypeWeddingDateChanged
 	switch name := plain(status); {
 	case IsCancellation(eventType), !changesDate && resembles(name, current):
 	case resembles(name, Cancelled):

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -47,7 +46,7 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.readStatus(ev.Type, payload)
 	s.readCleared(payload)
 	s.readItems(ev, intent, payload)
-	if date := payload["weddingDate"]; date != nil && ev.Type == adapter.TypeWeddingDateChanged && IsBlank(payload["ceremonyTime"]) {
+	if date := payload["weddingDate"]; date != nil && ev.Type == event.TypeWeddingDateChanged && IsBlank(payload["ceremonyTime"]) {
 		payload["ceremonyTime"] = date // the new day has no time yet
 	}
 	if !IsBlank(payload["ceremonyTime"]) {
@@ -113,7 +112,7 @@ func (s *Statement) requireSubject(ev *event.Event) {
 		}
 		collect.Put(&s.Problems, name, problem)
 	}
-	if ev.Type == adapter.TypeWeddingDateChanged && s.Problems[Start] != "" { // without a date, it plans nothing again
+	if ev.Type == event.TypeWeddingDateChanged && s.Problems[Start] != "" { // without a date, it plans nothing again
 		s.Facts = slices.DeleteFunc(s.Facts, func(f event.Fact) bool { return f.Name == Status })
 	}
 }
@@ -142,13 +141,13 @@ func (s *Statement) readItems(ev *event.Event, intent event.Intent, payload map[
 // readStatus adds the status of the wedding or of a booking, which the event's type implies.
 func (s *Statement) readStatus(eventType string, payload map[string]json.RawMessage) {
 	switch eventType {
-	case adapter.TypeWeddingCancelled:
+	case event.TypeWeddingCancelled:
 		AddFact(s, Status, Cancelled)
-	case adapter.TypeWeddingDateChanged:
+	case event.TypeWeddingDateChanged:
 		AddFact(s, Status, Planned)
-	case adapter.TypeBookingConfirmed:
+	case event.TypeBookingConfirmed:
 		AddFact(s, s.bookingFact(payload), Confirmed)
-	case adapter.TypeBookingCancelled:
+	case event.TypeBookingCancelled:
 		AddFact(s, s.bookingFact(payload), Cancelled)
 	}
 }

@@ -3,15 +3,14 @@ package facts
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
 // updates are the built-in types that change a wedding. It is read-only.
 var updates = []string{
-	adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged,
-	adapter.TypeBookingConfirmed, adapter.TypeBookingUpdated, adapter.TypeBookingCancelled,
-	adapter.TypeCapacityChanged, adapter.TypeSetupChanged, adapter.TypeEventDetails,
+	event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeWeddingCancelled, event.TypeGuestCountChanged,
+	event.TypeBookingConfirmed, event.TypeBookingUpdated, event.TypeBookingCancelled,
+	event.TypeCapacityChanged, event.TypeSetupChanged, event.TypeEventDetails,
 }
 
 // IsUpdate reports whether events of a type only report a state, which a newer event can replace.
@@ -22,19 +21,19 @@ func StatesFacts(ev *event.Event) bool { return IsUpdate(ev.Type) || ev.OwnInten
 
 // IsCancellation reports whether events of a type call off a wedding or a booking.
 func IsCancellation(eventType string) bool {
-	return eventType == adapter.TypeWeddingCancelled || eventType == adapter.TypeBookingCancelled
+	return eventType == event.TypeWeddingCancelled || eventType == event.TypeBookingCancelled
 }
 
 // ImpliedBy returns the facts without which an event of a type would be untrue.
 func ImpliedBy(eventType string) []string {
 	switch eventType {
-	case adapter.TypeWeddingCancelled:
+	case event.TypeWeddingCancelled:
 		return []string{Status}
-	case adapter.TypeWeddingDateChanged:
+	case event.TypeWeddingDateChanged:
 		return []string{Status, Start}
-	case adapter.TypeGuestCountChanged:
+	case event.TypeGuestCountChanged:
 		return []string{GuestCount}
-	case adapter.TypeCapacityChanged:
+	case event.TypeCapacityChanged:
 		return []string{Capacity}
 	}
 	return nil

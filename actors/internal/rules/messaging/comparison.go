@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -171,12 +170,11 @@ func (cp *comparison) describe(name string) outreach.Fact {
 
 func (cp *comparison) address(r *tracking.Recipient) outreach.Address {
 	m := cp.method(r)
-	kind := adapter.ReachByKind(m.Kind).Address
 	a := outreach.Address{
 		Usable:      m.Kind != "" && m.Unreachable == "",
 		Preferred:   m.Preferred,
-		Speed:       slices.Index([]adapter.AddressKind{adapter.AddressEmail, adapter.AddressChannel, adapter.AddressPhone}, kind),
-		Invited:     kind == adapter.AddressEmail,
+		Speed:       slices.Index([]event.AddressKind{event.AddressEmail, event.AddressChannel, event.AddressPhone}, m.AddressKind),
+		Invited:     m.AddressKind == event.AddressEmail,
 		Blank:       len(r.Holds) == 0,
 		Busy:        slices.ContainsFunc(r.Pending, tracking.HasNews),
 		Dismissed:   tracking.HasReadRemoval(r),

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief/brieftest"
@@ -96,7 +97,7 @@ func (s *fixture) rows() []messaging.Row { return s.messenger().Table.Rows(s) }
 func (s *fixture) join(id, supplier string, kinds ...string) {
 	s.Join(id, supplier).Phone = "+49" + supplier
 	for _, kind := range kinds {
-		s.methods[id] = append(s.methods[id], tracking.Method{Address: tracking.Address{Integration: kind + supplier}, Kind: kind})
+		s.methods[id] = append(s.methods[id], tracking.Method{Address: tracking.Address{Integration: kind + supplier}, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address})
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/times"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -23,7 +23,7 @@ func (ms *Messenger) retryInvitations(dir reach.Directory, now time.Time) (next 
 		}
 		m, _ := dir.Describe(r.Address) // a deleted integration has no kind
 		switch {
-		case adapter.ReachByKind(m.Kind).Address != adapter.AddressEmail, m.Unreachable != "":
+		case m.AddressKind != event.AddressEmail, m.Unreachable != "":
 			r.Retry = outreach.Retry{}
 		case !r.Retry.At.After(now):
 			r.Retry = r.Retry.Next(now)

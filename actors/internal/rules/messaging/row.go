@@ -3,7 +3,6 @@ package messaging
 import (
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
@@ -64,7 +63,7 @@ const ReasonNoMapping = "no_mapping"
 // Email returns the first of the row's mailboxes that is not known to fail, or "".
 func (r *Row) Email() string {
 	return collect.First(r.Methods, func(m tracking.Method) bool {
-		return adapter.ReachByKind(m.Kind).Address == adapter.AddressEmail && m.Unreachable == ""
+		return m.AddressKind == event.AddressEmail && m.Unreachable == ""
 	}).Contact
 }
 

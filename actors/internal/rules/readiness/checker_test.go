@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief"
@@ -31,7 +32,7 @@ func (d directory) Methods(p *team.Participant) []tracking.Method {
 }
 
 func (d directory) Describe(a tracking.Address) (tracking.Method, bool) {
-	return tracking.Method{Address: a, Kind: "email", Name: "Mail"}, d.Exists(a)
+	return tracking.Method{Address: a, Kind: "email", AddressKind: event.AddressEmail, Name: "Mail"}, d.Exists(a)
 }
 
 func (directory) Complete(p *team.Participant, _ []tracking.Method) *team.Participant { return p }

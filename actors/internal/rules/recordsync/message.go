@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -12,7 +11,7 @@ import (
 )
 
 // ReadWebhook returns what a decoded message says about a record. change may be nil.
-func ReadWebhook(m *adapter.Message, change *record.Change) Webhook {
+func ReadWebhook(m *event.Message, change *record.Change) Webhook {
 	var st facts.Statement
 	st.Read(&event.Event{Type: m.Type, Payload: m.Payload}, nil)
 	hook := Webhook{Change: change, Cancels: record.Cancels(m.Type), At: m.OccurredAt, hasOtherFields: facts.HasOtherFields(&st)}
@@ -25,7 +24,7 @@ func ReadWebhook(m *adapter.Message, change *record.Change) Webhook {
 }
 
 // Amend removes the values that are neither changes nor current from a screened message, and reports whether to publish it.
-func (s System) Amend(m *adapter.Message, hook Webhook, found Screening) bool {
+func (s System) Amend(m *event.Message, hook Webhook, found Screening) bool {
 	m.Repeats = found.Repeats
 	outdated := false
 	for name := range hook.Values {
@@ -38,16 +37,16 @@ func (s System) Amend(m *adapter.Message, hook Webhook, found Screening) bool {
 		}
 	}
 	switch {
-	case m.Type != adapter.TypeWeddingDateChanged:
+	case m.Type != event.TypeWeddingDateChanged:
 	case !slices.Contains(found.Changes, facts.Start): // a new date would also reinstate a cancelled wedding
-		m.Type = adapter.TypeTimelineUpdated
+		m.Type = event.TypeTimelineUpdated
 	default: // the type implies a status, which the system has not changed
 		collect.Put(&m.Repeats, facts.Status, s.Snapshot.Facts[facts.Status].Current().Stamp)
 	}
 	switch {
 	case hook.Cancels:
 		return !found.Echo
-	case len(found.Changes) > 0, len(hook.Values) == 0, m.Type == adapter.TypeBookingConfirmed:
+	case len(found.Changes) > 0, len(hook.Values) == 0, m.Type == event.TypeBookingConfirmed:
 		return true
 	case hook.Change != nil:
 		return hook.Change.Created || len(hook.Change.Facts) == 0
@@ -56,7 +55,7 @@ func (s System) Amend(m *adapter.Message, hook Webhook, found Screening) bool {
 }
 
 // EditPayload changes the fields of a message whose payload is an object.
-func EditPayload(m *adapter.Message, edit func(fields map[string]json.RawMessage)) {
+func EditPayload(m *event.Message, edit func(fields map[string]json.RawMessage)) {
 	var fields map[string]json.RawMessage
 	if event.Decode(m.Payload, &fields) == nil && fields != nil {
 		edit(fields)

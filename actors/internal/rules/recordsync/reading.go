@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -137,7 +136,7 @@ func (s System) hasProposed(name, value string) bool {
 // publishRead returns the event of a webhook with the values that were read, or nil if they are no news.
 func (s System) publishRead(waiting *tracking.Webhook, w *tracking.Written, edits []string, now time.Time) *event.Event {
 	ev := *waiting.Event
-	m := adapter.Message{Type: ev.Type, Payload: ev.Payload, OccurredAt: now}
+	m := event.Message{Type: ev.Type, Payload: ev.Payload, OccurredAt: now}
 	if aboutStatus := len(waiting.Facts) == 0; aboutStatus {
 		if m.Type = w.Found.Type; waiting.Published && m.Type == ev.Type {
 			return nil
@@ -171,7 +170,7 @@ func (s System) publishRead(waiting *tracking.Webhook, w *tracking.Written, edit
 // PublishUnread returns the event of a webhook with its own values, or nil if they are no news.
 func (s System) PublishUnread(waiting *tracking.Webhook, now time.Time) *event.Event {
 	waiting.Published = true
-	m := adapter.Message{Type: waiting.Event.Type, Payload: waiting.Event.Payload, OccurredAt: waiting.Event.OccurredAt}
+	m := event.Message{Type: waiting.Event.Type, Payload: waiting.Event.Payload, OccurredAt: waiting.Event.OccurredAt}
 	hook := ReadWebhook(&m, &record.Change{})
 	hook.Change.Facts = collect.Filter(waiting.Facts, func(name string) bool { return !s.needsRead(name, hook.Values[name], now) })
 	found := s.Screen(hook, now)
@@ -188,7 +187,7 @@ func (s System) needsRead(name, value string, now time.Time) bool {
 }
 
 // amendEvent is like Amend, for the event of a webhook that has waited.
-func (s System) amendEvent(ev event.Event, m adapter.Message, hook Webhook, found Screening, now time.Time) *event.Event {
+func (s System) amendEvent(ev event.Event, m event.Message, hook Webhook, found Screening, now time.Time) *event.Event {
 	if !s.Amend(&m, hook, found) {
 		return nil
 	}

@@ -18,7 +18,7 @@ import (
 type Webhook struct {
 	Values  map[string]string `json:"values"`            // by fact
 	Cancels bool              `json:"cancels,omitempty"` // it reports the booking as cancelled
-	Change  *record.Change    `json:"change,omitempty"`  // set for a record.Booking
+	Change  *record.Change    `json:"change,omitempty"`  // set for a contract.Booking
 	At      time.Time         `json:"at,omitzero"`       // when the system has sent it, if that is known
 	Changes []string          `json:"changes,omitempty"` // the facts that are already known to be changes
 

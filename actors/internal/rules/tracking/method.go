@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
@@ -18,6 +19,8 @@ type Method struct {
 	Contact     string `json:"contact,omitempty" doc:"The email address, phone number or Slack channel."`
 	Unreachable string `json:"unreachable,omitempty" doc:"Why the address is known to fail, such as a bounce or STOP."`
 	Preferred   bool   `json:"preferred,omitempty" doc:"The person's other methods are used only if this one fails, or a change is urgent."`
+
+	AddressKind event.AddressKind `json:"-"` // empty for a system
 
 	QuietUntil time.Time `json:"-"` // the end of its current quiet hours
 	Calendar   bool      `json:"-"` // it is kept up to date even if its owner is not

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -68,7 +67,7 @@ func (w *world) tell(p *publication) {
 	for range pick(w, 1, 2, 3) {
 		payload[pick(w, "guestCount", "capacity", "venue")] = w.random.IntN(pick(w, 2, w.Values))
 	}
-	t := &tale{keeper: pick(w, w.keepers...), event: event.Event{Seq: p.seq, Type: adapter.TypeTimelineUpdated, AcceptedAt: p.accepted}}
+	t := &tale{keeper: pick(w, w.keepers...), event: event.Event{Seq: p.seq, Type: event.TypeTimelineUpdated, AcceptedAt: p.accepted}}
 	t.event.Payload, _ = json.Marshal(payload) // a map of numbers cannot fail
 	if w.chance(0.2) {
 		t.event.Type = "form.submitted" // it is never superseded

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
@@ -326,7 +325,7 @@ func (m *model) publishList() {
 		return
 	}
 	m.log("%s on the channel of the couple", list)
-	m.publish(event.Event{Type: adapter.TypeTimelineUpdated, Payload: fmt.Appendf(nil, `{"coupleId":"7","schedule":%s}`, list)}, nil)
+	m.publish(event.Event{Type: event.TypeTimelineUpdated, Payload: fmt.Appendf(nil, `{"coupleId":"7","schedule":%s}`, list)}, nil)
 	m.route()
 }
 

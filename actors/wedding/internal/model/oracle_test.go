@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -86,9 +85,9 @@ func read(eventType string, payload []byte) values {
 		says[schedule] = joined(lines)
 	}
 	switch eventType {
-	case adapter.TypeWeddingCancelled:
+	case event.TypeWeddingCancelled:
 		says[status] = facts.Cancelled
-	case adapter.TypeWeddingDateChanged:
+	case event.TypeWeddingDateChanged:
 		says[start], says[status] = p.Start, ""
 	}
 	return says
@@ -217,7 +216,7 @@ func (m *model) updated(to *inbox, says values) {
 	}
 	// A waiting event may replace a value that this update only repeats.
 	to.troubled = to.troubled || !to.personal() && slices.ContainsFunc(m.queue, func(msg *message) bool { return msg.to == to })
-	if to.blocks == adapter.TypeGuestCountChanged && says[guests] != unsaid {
+	if to.blocks == event.TypeGuestCountChanged && says[guests] != unsaid {
 		m.fail("rule 2: %s gets the guest count, which the mapping filters", to.Name)
 	}
 }
@@ -304,7 +303,7 @@ func (m *model) concerns(in *inbox, f int) bool {
 		return false
 	case f == schedule && m.truth[start] == "": // the items that follow the ceremony have no times
 		return false
-	case f == guests && !in.passes(adapter.TypeGuestCountChanged), f != guests && !in.passes(adapter.TypeTimelineUpdated):
+	case f == guests && !in.passes(event.TypeGuestCountChanged), f != guests && !in.passes(event.TypeTimelineUpdated):
 		return false
 	}
 	return in.has(f) != "" || f == schedule && m.edited && in.personal() && in.informed() || m.kept(in.supplier) && (m.truth[start] != "" || m.truth[place] != "")
@@ -491,7 +490,7 @@ func (m *model) checkLacking(in *inbox, f int, rows []messaging.Row, ready *read
 	cause, follows := causes[f]
 	derived := follows && !s.left && !in.personal() && in.has(f) == m.stated[f] && in.last(cause) == m.truth[cause]
 	delayed := f == start && in.personal() && !m.lateStart.IsZero() && !s.left // a supplier who came back was not introduced again
-	if !failed && in.blocks != adapter.TypeTimelineUpdated && (m.kept(s) || derived || f == schedule && m.edited || delayed) {
+	if !failed && in.blocks != event.TypeTimelineUpdated && (m.kept(s) || derived || f == schedule && m.edited || delayed) {
 		m.fail("rule 2: %s was never told the %s %q, and has %q", in.Name, factNames[f], want, in.has(f))
 	}
 	if !in.personal() && !finds(ready, in.Integration) {

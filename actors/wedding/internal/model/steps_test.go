@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -72,38 +71,38 @@ func (m *model) invent() (eventType string, stated map[int]any) {
 	switch {
 	case n < 20, t[start] == "" && n < 50, t[status] != "" && n < 60:
 		t[status] = ""
-		return adapter.TypeWeddingDateChanged, map[int]any{start: m.state(time.Date(2027, 6, pick(m, 12, 19, 26), pick(m, 13, 15), 0, 0, 0, zone))}
+		return event.TypeWeddingDateChanged, map[int]any{start: m.state(time.Date(2027, 6, pick(m, 12, 19, 26), pick(m, 13, 15), 0, 0, 0, zone))}
 	case n < 30:
 		day := m.start.Day()
 		if t[status] == "" {
 			day = pick(m, day, day, 12, 19)
 		}
-		return adapter.TypeTimelineUpdated, map[int]any{start: m.state(time.Date(2027, 6, day, pick(m, 13, 14, 15), 0, 0, 0, zone))}
+		return event.TypeTimelineUpdated, map[int]any{start: m.state(time.Date(2027, 6, day, pick(m, 13, 14, 15), 0, 0, 0, zone))}
 	case n < 42:
 		m.end = time.Date(2027, 6, m.start.Day(), pick(m, 21, 23), 0, 0, 0, zone)
 		if t[end] = m.end.Format(time.RFC3339); m.chance(15) {
 			m.end, t[end] = time.Time{}, ""
 		}
-		return adapter.TypeTimelineUpdated, map[int]any{end: t[end]}
+		return event.TypeTimelineUpdated, map[int]any{end: t[end]}
 	case n < 50:
 		t[start], t[end] = "", ""
-		return adapter.TypeWeddingDateChanged, map[int]any{start: ""}
+		return event.TypeWeddingDateChanged, map[int]any{start: ""}
 	case n < 55 && t[place] != "":
 		t[room], m.laterRoom = pick(m, "Loft", "Terrace"), true
-		return adapter.TypeTimelineUpdated, map[int]any{room: t[room]}
+		return event.TypeTimelineUpdated, map[int]any{room: t[room]}
 	case n < 72:
 		t[place] = pick(m, slices.DeleteFunc([]string{"Old Mill", "Orangery", "Boathouse", ""}, func(name string) bool { return name == t[place] })...)
 		if t[room] = pick(m, "Loft", "Cellar", ""); t[room] == "" || t[place] == "" {
 			t[room] = ""
-			return adapter.TypeTimelineUpdated, map[int]any{place: t[place]}
+			return event.TypeTimelineUpdated, map[int]any{place: t[place]}
 		}
-		return adapter.TypeTimelineUpdated, map[int]any{place: t[place], room: t[room]}
+		return event.TypeTimelineUpdated, map[int]any{place: t[place], room: t[room]}
 	case n < 94:
 		t[guests] = pick(m, "118", "120", "95", "")
-		return adapter.TypeGuestCountChanged, map[int]any{guests: t[guests]}
+		return event.TypeGuestCountChanged, map[int]any{guests: t[guests]}
 	}
 	t[status] = facts.Cancelled
-	return adapter.TypeWeddingCancelled, map[int]any{status: t[status]}
+	return event.TypeWeddingCancelled, map[int]any{status: t[status]}
 }
 
 // state moves the start to a time that somebody states, and returns that time. The planned start leaves a delay as it is.
@@ -152,7 +151,7 @@ func (m *model) change(s *supplier) {
 	_, relocated := stated[place]
 	ambiguous := relocated && m.laterRoom
 	if m.laterRoom = m.laterRoom && !relocated; ambiguous || m.chance(50) {
-		if eventType == adapter.TypeWeddingDateChanged {
+		if eventType == event.TypeWeddingDateChanged {
 			changes[facts.Status] = json.RawMessage(`"planned"`)
 		}
 		m.patch(changes)

@@ -11,6 +11,7 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -154,9 +155,9 @@ func (h *Handler) correctAddress(v *site.Visit) (templ.Component, error) {
 		return nil, site.WrongField(p.Code, "address", "this address cannot be changed here; ask your administrator")
 	}
 	switch reach := adapter.ReachByKind(wanted.Kind); reach.Address {
-	case adapter.AddressEmail:
+	case event.AddressEmail:
 		return nil, site.WrongField(p.Code, "address", "enter one email address, such as name@example.com")
-	case adapter.AddressChannel:
+	case event.AddressChannel:
 		return nil, site.WrongField(p.Code, "address", "enter one "+reach.Name+" channel")
 	}
 	return nil, site.WrongField(p.Code, "address", "enter one phone number with its country code, such as +49 171 2345678")

@@ -100,7 +100,7 @@ func (s *supplier) findContacts(v *site.Visit) (err error) {
 	if len(s.own) == 0 && !v.SeesWeddings() { // a team's integrations are listed under its supplier
 		s.contacts = lists.Map(s.contact.Addresses, func(a actors.ContactAddress) wedding.Method { return wedding.Method{Kind: a.Kind, Contact: a.Address} })
 	}
-	s.Phone = cmp.Or(s.contact.First(adapter.AddressPhone), s.Phone)
+	s.Phone = cmp.Or(s.contact.First(event.AddressPhone), s.Phone)
 	s.contacts = slices.DeleteFunc(s.contacts, func(m wedding.Method) bool { return m.Kind == wedding.KindSystem })
 	return nil
 }

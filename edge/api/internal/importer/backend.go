@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -93,7 +92,7 @@ type ContactStore interface {
 type SettingsStore interface {
 	Settings() registry.Settings
 	// Reaches reports whether an account can send to a kind of address.
-	Reaches(kind adapter.AddressKind) bool
+	Reaches(kind event.AddressKind) bool
 	// Layouts returns the choices that earlier imports have stored.
 	Layouts() []registry.Layout
 	ChangeStored(ctx context.Context, edit func(*registry.Stored) error) error

@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -69,10 +68,10 @@ type contactImporter struct {
 	Env
 	report   *ContactImportReport
 	known    knownSuppliers
-	lines    map[string]int              // of the rows so far, by owner and by the key of their email address
-	unsent   map[adapter.AddressKind]int // the addresses that are left out, because there is no account for them
-	mistakes []string                    // the mistakes in rows
-	lenient  bool                        // a cell with a mistake is left out, and not its row
+	lines    map[string]int            // of the rows so far, by owner and by the key of their email address
+	unsent   map[event.AddressKind]int // the addresses that are left out, because there is no account for them
+	mistakes []string                  // the mistakes in rows
+	lenient  bool                      // a cell with a mistake is left out, and not its row
 }
 
 // Contacts imports a list of suppliers. It changes nothing in a dry run, or while the report has mistakes.
@@ -86,7 +85,7 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 		report.Mistakes = strings.Split(err.Error(), "\n")
 		return report, nil
 	}
-	im := &contactImporter{Env: env, report: report, lines: map[string]int{}, unsent: map[adapter.AddressKind]int{}}
+	im := &contactImporter{Env: env, report: report, lines: map[string]int{}, unsent: map[event.AddressKind]int{}}
 	im.lenient = o.SkipMistakes
 	if im.lenient {
 		t.Rows = append(t.Rows, t.Partial...)
@@ -182,10 +181,10 @@ func (im *contactImporter) preview(ctx context.Context, t *contacts.Table) error
 			*counts[planned.Action]++
 		}
 	}
-	if n := im.unsent[adapter.AddressEmail]; n > 0 {
+	if n := im.unsent[event.AddressEmail]; n > 0 {
 		im.note("there is no mail account yet, so email addresses are left out (%d in all); import the file again once there is one", n)
 	}
-	if n := im.unsent[adapter.AddressPhone]; n > 0 {
+	if n := im.unsent[event.AddressPhone]; n > 0 {
 		im.note("there is no SMS or WhatsApp account, so phone numbers are left out (%d in all); import the file again if you connect one", n)
 	}
 	return nil
@@ -211,7 +210,7 @@ func (im *contactImporter) directory(ctx context.Context) ([]resource.Participan
 	var all []resource.Participant
 	for _, c := range im.Contacts.List(im.Editor, actors.ContactQuery{}) {
 		if wedding.Owner(c.Owner).Couple() == "" {
-			all = append(all, resource.Participant{Owner: c.Owner, Name: c.Name, Email: c.First(adapter.AddressEmail), Mobile: c.First(adapter.AddressPhone)})
+			all = append(all, resource.Participant{Owner: c.Owner, Name: c.Name, Email: c.First(event.AddressEmail), Mobile: c.First(event.AddressPhone)})
 		}
 	}
 	return all, nil
@@ -267,7 +266,7 @@ func (im *contactImporter) ownerOf(row contacts.Row) (_ wedding.Owner, ok bool) 
 	}
 	p := resource.Participant{Name: row.Name}
 	for _, text := range row.Addresses {
-		if kindOfAddress(text) == adapter.AddressPhone {
+		if kindOfAddress(text) == event.AddressPhone {
 			p.Mobile = text
 		} else {
 			p.Email = text
@@ -310,11 +309,11 @@ func ownerInCell(text string) wedding.Owner {
 	return owner
 }
 
-func kindOfAddress(text string) adapter.AddressKind {
+func kindOfAddress(text string) event.AddressKind {
 	if address.ResemblesPhone(text) {
-		return adapter.AddressPhone
+		return event.AddressPhone
 	}
-	return adapter.AddressEmail
+	return event.AddressEmail
 }
 
 // complete returns a contact with those of a row's values that it lacks. A phone number or a preference that cannot be stored is
@@ -335,7 +334,7 @@ func (im *contactImporter) complete(c actors.Contact, row contacts.Row) (actors.
 	}
 	for _, text := range row.Addresses {
 		kind := kindOfAddress(text)
-		if number, err := address.ParsePhone(text, im.Editor.Country); err == nil && kind == adapter.AddressPhone {
+		if number, err := address.ParsePhone(text, im.Editor.Country); err == nil && kind == event.AddressPhone {
 			text = number.Value
 		}
 		more := c
@@ -349,7 +348,7 @@ func (im *contactImporter) complete(c actors.Contact, row contacts.Row) (actors.
 		default:
 			if err := im.Contacts.Check(im.Editor, more); err == nil {
 				c = more
-			} else if kind == adapter.AddressPhone {
+			} else if kind == event.AddressPhone {
 				im.note("line %d: the phone number is left out: %s", row.Line, reasonOf(err))
 			} else if im.forgive(row.Line, err) != nil {
 				return c, err

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 )
@@ -35,7 +35,7 @@ func (im *importer) compareCouple(r *ImportedRow, w *wedding.Wedding) {
 		r.note("the couple's address %s is left out, because the wedding is %s", cell, r.Status)
 		return
 	}
-	if !im.Reaches(adapter.AddressEmail) {
+	if !im.Reaches(event.AddressEmail) {
 		r.note("the couple's address is left out, because there is no mail account yet; import the file again once there is one")
 		return
 	}

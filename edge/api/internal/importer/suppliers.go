@@ -9,7 +9,6 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
@@ -84,10 +83,10 @@ func (im *importer) recognizeSupplier(r *ImportedRow, t *team, s weddings.Suppli
 		p.Mobile = s.Phone
 	}
 	p = im.Recognize(p, slices.Concat(t.present, t.byName, im.known.candidates(p, im.Settings().Country)))
-	if !im.Reaches(adapter.AddressPhone) { // it stays the number to call
+	if !im.Reaches(event.AddressPhone) { // it stays the number to call
 		p.Mobile = ""
 	}
-	if p.Email != "" && !im.Reaches(adapter.AddressEmail) {
+	if p.Email != "" && !im.Reaches(event.AddressEmail) {
 		p.Email = ""
 		if !s.Cancelled {
 			r.doubt("%s is added without the address %s, because there is no mail account yet; import the file again once there is one", s.Name, s.Email)

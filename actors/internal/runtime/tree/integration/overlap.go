@@ -4,10 +4,10 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // overlap is a group of concurrent writes to one record. They have the same values, so their order does not matter. Without
@@ -28,7 +28,7 @@ func (o *overlap) admits(values string) bool {
 
 // overlapFor returns the group for a task's write, or nil if the system needs one write at a time.
 func (in *integration) overlapFor(t *core.Task) *overlap {
-	if !in.writesRecord(t.Delivery) || !record.FormatOf(in.conn).Concurrent {
+	if !in.writesRecord(t.Delivery) || !contract.FormatOf(in.conn).Concurrent {
 		return nil
 	}
 	for _, lock := range in.sendLocks {

@@ -2,11 +2,11 @@ package integration
 
 import (
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/rules/circuit"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // absenceRetries is how often a deletion is repeated before its 404 is believed. By default, that takes about 13 minutes.
@@ -15,7 +15,7 @@ const absenceRetries = 6
 // writeOf describes a task's write, so that a worker can judge its result.
 func (in *integration) writeOf(t *core.Task) exchange.Write {
 	return exchange.Write{
-		OneURL:          record.FormatOf(in.conn).OneURL,
+		OneURL:          contract.FormatOf(in.conn).OneURL,
 		RefusesAll:      len(in.refusedWeddings) >= circuit.Several || in.paused != nil,
 		BelievesAbsence: t.Retry.Refusal.Times >= min(absenceRetries, len(in.cfg.Retry.Waits)),
 	}

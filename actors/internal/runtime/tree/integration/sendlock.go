@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // A person gets one message about a wedding at a time, whichever channels they come from. Each is therefore written with
@@ -29,7 +29,7 @@ func (in *integration) lockSends(t *core.Task, o *overlap) {
 }
 
 func (in *integration) writesRecord(d *event.Delivery) bool {
-	return d.WeddingID != "" && record.FormatOf(in.conn) != nil
+	return d.WeddingID != "" && contract.FormatOf(in.conn) != nil
 }
 
 // keepSendLock is like lockSends, for any recipient. The task may hold its lock already.

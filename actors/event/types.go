@@ -1,6 +1,6 @@
-package contract
+package event
 
-// Event types that adapters handle specifically. Adapters that accept every type pass other types through.
+// The event types that weddings and adapters know. An adapter that accepts every type passes the others through.
 const (
 	TypeTimelineUpdated     = "timeline.updated"
 	TypeWeddingDateChanged  = "wedding.date_changed"
@@ -23,6 +23,3 @@ const (
 	TypeTeamInvitation      = "team.invitation"   // a person is invited to sign in to the admin page
 	TypeReactionReceived    = "reaction.received" // a user reacted to a message
 )
-
-// AnyType in Description.Receives matches every event type.
-const AnyType = "*"

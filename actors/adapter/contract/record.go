@@ -1,0 +1,45 @@
+package contract
+
+import (
+	"context"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+)
+
+// RecordWriter is a connection that can write the current wedding.
+//
+// Its Encode runs when an event is routed, and must accept every event that can change the record, even one without a start. Its Call
+// sends that body as it is. That happens in tests and previews, and if there is no wedding that the integration's owner may see.
+type RecordWriter interface {
+	Connection
+	// Format describes the integration's records. It returns nil if the integration gets only events. It must be cheap.
+	Format() *record.Format
+	// CallFor builds the request that writes w. The delivery has the body from Encode.
+	CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error)
+}
+
+// FormatOf returns a connection's format, or nil if it gets only events. conn may be nil.
+func FormatOf(conn Connection) *record.Format {
+	if w, ok := conn.(RecordWriter); ok {
+		return w.Format()
+	}
+	return nil
+}
+
+// RecordExchanger is a RecordWriter that needs the wedding to perform a call.
+type RecordExchanger interface {
+	RecordWriter
+	// ExchangeFor performs the result of CallFor.
+	ExchangeFor(ctx context.Context, call *event.Call, w *record.Wedding, now time.Time, do Doer) *event.Answer
+}
+
+// Booking is a RecordWriter whose records belong to the vendor's user, and have hours of their own. It reads a record before it changes it.
+type Booking interface {
+	RecordExchanger
+	// RecordOf returns the ID of the record that a delivery's event has named, or "".
+	RecordOf(d *event.Delivery) string
+	// DecodeChange decodes a verified webhook about any of the vendor's records. The reception has at most one message.
+	DecodeChange(r *Inbound) (Reception, record.Change, error)
+}
