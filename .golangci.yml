@@ -67,7 +67,7 @@ linters:
             - { pkg: github.com/pkg/errors, desc: "use errors and fmt.Errorf with %w" }
             - { pkg: github.com/asynkron/protoactor-go/cluster, desc: "not used: it keeps two copies of an actor alive after a false death" }
         one-logger:
-          files: ["!${config-path}/actors/internal/runtime/tree/runtime.go", "!${config-path}/actors/internal/monitoring/observer/*_test.go"] # protoactor asks for a slog.Logger
+          files: ["!${config-path}/actors/tree/runtime.go", "!${config-path}/actors/metrics/observer/*_test.go"] # protoactor asks for a slog.Logger
           list-mode: lax
           deny:
             - { pkg: log/slog, desc: "use the injected zerolog.Logger" }
@@ -77,29 +77,29 @@ linters:
           deny:
             - { pkg: testing$, desc: "belongs in _test.go files" }
         address:
-          files: ["${config-path}/actors/address/*.go", "!$test"]
+          files: ["${config-path}/actors/event/address/*.go", "!$test"]
           list-mode: strict
           allow: [golang.org/x/text/language, $gostd, github.com/nyaruka/phonenumbers, golang.org/x/net/idna]
         timeofday:
-          files: ["${config-path}/actors/timeofday/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/timeofday/*.go", "!$test"]
           list-mode: strict
           allow: [$gostd]
         wording:
           files: ["${config-path}/actors/wording/*.go", "!$test"]
           list-mode: strict
-          allow: [$gostd, go.yaml.in/yaml/v3, github.com/wedsync/wedsync/actors/fact]
+          allow: [$gostd, go.yaml.in/yaml/v3, github.com/wedsync/wedsync/actors/wedding/fact]
         fact:
-          files: ["${config-path}/actors/fact/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/fact/*.go", "!$test"]
           list-mode: strict
           allow: [$gostd, go.yaml.in/yaml/v3, github.com/wedsync/wedsync/actors/event]
         event:
           files: ["${config-path}/actors/event/*.go", "!$test"]
           list-mode: strict
-          allow: [$gostd, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/internal/base/sift, github.com/wedsync/wedsync/actors/priority, github.com/go-json-experiment/json] # the future encoding/json/v2
+          allow: [$gostd, github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/internal/sift, github.com/wedsync/wedsync/actors/event/priority, github.com/go-json-experiment/json] # the future encoding/json/v2
         input:
           files: ["${config-path}/edge/input/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/spelling]
+          allow: [github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/spelling]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "input imports address, event and spelling only" }
         table:
@@ -111,17 +111,17 @@ linters:
         imports:
           files: ["${config-path}/edge/input/clients/*.go", "${config-path}/edge/input/contacts/*.go", "${config-path}/edge/input/schedule/*.go", "${config-path}/edge/input/weddings/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/fact, github.com/wedsync/wedsync/actors/timeofday, github.com/wedsync/wedsync/edge/input]
+          allow: [github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/wedding/fact, github.com/wedsync/wedsync/actors/wedding/timeofday, github.com/wedsync/wedsync/edge/input]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "the readers of tables import address, event, fact, timeofday and input only" }
         tracing:
-          files: ["${config-path}/actors/tracing/*.go", "!$test"]
+          files: ["${config-path}/actors/event/tracing/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/wedsync/wedsync/actors/event]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "tracing imports event only" }
         expression:
-          files: ["${config-path}/actors/expression/*.go", "!$test"]
+          files: ["${config-path}/actors/event/expression/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/wedsync/wedsync/actors/event]
           deny:
@@ -129,7 +129,7 @@ linters:
         adapter:
           files: ["${config-path}/actors/adapter/**", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/adapter, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/expression, github.com/wedsync/wedsync/actors/fact, github.com/wedsync/wedsync/actors/internal/base/callhook, github.com/wedsync/wedsync/actors/internal/rules/grant, github.com/wedsync/wedsync/actors/internal/rules/origin, github.com/wedsync/wedsync/actors/wording, github.com/wedsync/wedsync/actors/internal/rules/record$, github.com/wedsync/wedsync/cluster/backoff]
+          allow: [github.com/wedsync/wedsync/actors/adapter, github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/event/expression, github.com/wedsync/wedsync/actors/wedding/fact, github.com/wedsync/wedsync/actors/delivery/callhook, github.com/wedsync/wedsync/actors/adapter/grant, github.com/wedsync/wedsync/actors/event/origin, github.com/wedsync/wedsync/actors/wording, github.com/wedsync/wedsync/actors/wedding/record$, github.com/wedsync/wedsync/cluster/backoff]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "adapters import address, backoff, callhook, event, expression, fact, grant, origin, record and wording only" }
             - { pkg: github.com/rs/zerolog, desc: "adapters are stateless and log nothing" }
@@ -142,7 +142,7 @@ linters:
         delivery:
           files: ["${config-path}/actors/delivery/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/internal/base/callhook, github.com/wedsync/wedsync/actors/internal/base/collect, github.com/wedsync/wedsync/actors/priority, github.com/wedsync/wedsync/actors/internal/base/turns, github.com/wedsync/wedsync/cluster/backoff]
+          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/delivery/callhook, github.com/wedsync/wedsync/actors/internal/collect, github.com/wedsync/wedsync/actors/event/priority, github.com/wedsync/wedsync/actors/delivery/turns, github.com/wedsync/wedsync/cluster/backoff]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "delivery imports event, priority, backoff, callhook, collect and turns only" }
         analytics:
@@ -150,7 +150,7 @@ linters:
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/tracing
+            - github.com/wedsync/wedsync/actors/event/tracing
             - github.com/wedsync/wedsync/analytics
             - github.com/wedsync/wedsync/cluster/clock
             - github.com/wedsync/wedsync/cluster/job
@@ -252,12 +252,12 @@ linters:
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/adapter
-            - github.com/wedsync/wedsync/actors/address
+            - github.com/wedsync/wedsync/actors/event/address
             - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/internal/base/collect
-            - github.com/wedsync/wedsync/actors/expression
-            - github.com/wedsync/wedsync/actors/internal/rules/origin
-            - github.com/wedsync/wedsync/actors/internal/rules/record$
+            - github.com/wedsync/wedsync/actors/internal/collect
+            - github.com/wedsync/wedsync/actors/event/expression
+            - github.com/wedsync/wedsync/actors/event/origin
+            - github.com/wedsync/wedsync/actors/wedding/record$
             - github.com/wedsync/wedsync/actors/registry
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "routing decides; it knows neither log nor actors" }
@@ -285,134 +285,134 @@ linters:
             - unicode
             - golang.org/x/text
             - github.com/wedsync/wedsync/actors/adapter
-            - github.com/wedsync/wedsync/actors/address
+            - github.com/wedsync/wedsync/actors/event/address
             - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/internal/base/collect
-            - github.com/wedsync/wedsync/actors/internal/base/times
+            - github.com/wedsync/wedsync/actors/internal/collect
+            - github.com/wedsync/wedsync/actors/internal/times
             - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/fact
+            - github.com/wedsync/wedsync/actors/wedding/fact
             - github.com/wedsync/wedsync/actors/spelling
-            - github.com/wedsync/wedsync/actors/timeofday
+            - github.com/wedsync/wedsync/actors/wedding/timeofday
             - github.com/wedsync/wedsync/cluster/backoff
         # The parts of a wedding, lowest first.
         wedding-facts:
-          files: ["${config-path}/actors/internal/rules/facts/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/facts/*.go", "!$test"]
           list-mode: lax
           deny: &higher-parts
             - { pkg: github.com/wedsync/wedsync/actors/internal/rules, desc: "a part of a wedding imports only the parts below it" }
         wedding-team:
-          files: ["${config-path}/actors/internal/rules/team/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/team/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
+            - github.com/wedsync/wedsync/actors/wedding/facts
           deny: *higher-parts
         wedding-runsheet:
-          files: ["${config-path}/actors/internal/rules/runsheet/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/runsheet/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/outreach
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
+            - github.com/wedsync/wedsync/actors/wedding/outreach
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
           deny: *higher-parts
         wedding-brief:
-          files: ["${config-path}/actors/internal/rules/brief/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/brief/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/outreach
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
-            - github.com/wedsync/wedsync/actors/internal/rules/runsheet
+            - github.com/wedsync/wedsync/actors/wedding/outreach
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
+            - github.com/wedsync/wedsync/actors/wedding/runsheet
           deny: *higher-parts
         wedding-tracking:
-          files: ["${config-path}/actors/internal/rules/tracking/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/tracking/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/record$
-            - github.com/wedsync/wedsync/actors/internal/rules/outreach
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
-            - github.com/wedsync/wedsync/actors/internal/rules/runsheet
-            - github.com/wedsync/wedsync/actors/internal/rules/brief
+            - github.com/wedsync/wedsync/actors/wedding/record$
+            - github.com/wedsync/wedsync/actors/wedding/outreach
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
+            - github.com/wedsync/wedsync/actors/wedding/runsheet
+            - github.com/wedsync/wedsync/actors/wedding/brief
           deny: *higher-parts
         wedding-recordsync:
-          files: ["${config-path}/actors/internal/rules/recordsync/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/recordsync/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/record$
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/brief
-            - github.com/wedsync/wedsync/actors/internal/rules/tracking
+            - github.com/wedsync/wedsync/actors/wedding/record$
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/brief
+            - github.com/wedsync/wedsync/actors/wedding/tracking
           deny: *higher-parts
         wedding-reach:
-          files: ["${config-path}/actors/internal/rules/reach/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/reach/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
-            - github.com/wedsync/wedsync/actors/internal/rules/brief
-            - github.com/wedsync/wedsync/actors/internal/rules/tracking
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
+            - github.com/wedsync/wedsync/actors/wedding/brief
+            - github.com/wedsync/wedsync/actors/wedding/tracking
           deny: *higher-parts
         wedding-answers:
-          files: ["${config-path}/actors/internal/rules/answers/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/answers/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
-            - github.com/wedsync/wedsync/actors/internal/rules/runsheet
-            - github.com/wedsync/wedsync/actors/internal/rules/brief
-            - github.com/wedsync/wedsync/actors/internal/rules/tracking
-            - github.com/wedsync/wedsync/actors/internal/rules/reach
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
+            - github.com/wedsync/wedsync/actors/wedding/runsheet
+            - github.com/wedsync/wedsync/actors/wedding/brief
+            - github.com/wedsync/wedsync/actors/wedding/tracking
+            - github.com/wedsync/wedsync/actors/wedding/reach
           deny: *higher-parts
         wedding-messaging:
-          files: ["${config-path}/actors/internal/rules/messaging/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/messaging/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/record$
-            - github.com/wedsync/wedsync/actors/internal/rules/outreach
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
-            - github.com/wedsync/wedsync/actors/internal/rules/runsheet
-            - github.com/wedsync/wedsync/actors/internal/rules/brief
-            - github.com/wedsync/wedsync/actors/internal/rules/tracking
-            - github.com/wedsync/wedsync/actors/internal/rules/recordsync
-            - github.com/wedsync/wedsync/actors/internal/rules/reach
-            - github.com/wedsync/wedsync/actors/internal/rules/answers
+            - github.com/wedsync/wedsync/actors/wedding/record$
+            - github.com/wedsync/wedsync/actors/wedding/outreach
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
+            - github.com/wedsync/wedsync/actors/wedding/runsheet
+            - github.com/wedsync/wedsync/actors/wedding/brief
+            - github.com/wedsync/wedsync/actors/wedding/tracking
+            - github.com/wedsync/wedsync/actors/wedding/recordsync
+            - github.com/wedsync/wedsync/actors/wedding/reach
+            - github.com/wedsync/wedsync/actors/wedding/answers
           deny: *higher-parts
         wedding-editing:
-          files: ["${config-path}/actors/internal/rules/editing/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/editing/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
-            - github.com/wedsync/wedsync/actors/internal/rules/runsheet
-            - github.com/wedsync/wedsync/actors/internal/rules/brief
-            - github.com/wedsync/wedsync/actors/internal/rules/tracking
-            - github.com/wedsync/wedsync/actors/internal/rules/reach
-            - github.com/wedsync/wedsync/actors/internal/rules/answers
-            - github.com/wedsync/wedsync/actors/internal/rules/messaging
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
+            - github.com/wedsync/wedsync/actors/wedding/runsheet
+            - github.com/wedsync/wedsync/actors/wedding/brief
+            - github.com/wedsync/wedsync/actors/wedding/tracking
+            - github.com/wedsync/wedsync/actors/wedding/reach
+            - github.com/wedsync/wedsync/actors/wedding/answers
+            - github.com/wedsync/wedsync/actors/wedding/messaging
           deny: *higher-parts
         wedding-readiness:
-          files: ["${config-path}/actors/internal/rules/readiness/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/readiness/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/rules/facts
-            - github.com/wedsync/wedsync/actors/internal/rules/team
-            - github.com/wedsync/wedsync/actors/internal/rules/runsheet
-            - github.com/wedsync/wedsync/actors/internal/rules/brief
-            - github.com/wedsync/wedsync/actors/internal/rules/tracking
-            - github.com/wedsync/wedsync/actors/internal/rules/record$
-            - github.com/wedsync/wedsync/actors/internal/rules/answers
-            - github.com/wedsync/wedsync/actors/internal/rules/messaging
+            - github.com/wedsync/wedsync/actors/wedding/facts
+            - github.com/wedsync/wedsync/actors/wedding/team
+            - github.com/wedsync/wedsync/actors/wedding/runsheet
+            - github.com/wedsync/wedsync/actors/wedding/brief
+            - github.com/wedsync/wedsync/actors/wedding/tracking
+            - github.com/wedsync/wedsync/actors/wedding/record$
+            - github.com/wedsync/wedsync/actors/wedding/answers
+            - github.com/wedsync/wedsync/actors/wedding/messaging
           deny: *higher-parts
         outreach:
-          files: ["${config-path}/actors/internal/rules/outreach/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/outreach/*.go", "!$test"]
           list-mode: strict # plain values: no locks, goroutines or I/O
-          allow: [cmp, maps, slices, time, github.com/wedsync/wedsync/actors/internal/base/times]
+          allow: [cmp, maps, slices, time, github.com/wedsync/wedsync/actors/internal/times]
         wedding-services:
           files: ["${config-path}/actors/internal/planning/**/*.go", "!$test"]
           list-mode: lax
           deny:
-            - { pkg: github.com/asynkron/protoactor-go, desc: "the wedding's actor belongs in actors/internal/runtime/tree/wedding" }
+            - { pkg: github.com/asynkron/protoactor-go, desc: "the wedding's actor belongs in actors/tree/wedding" }
         # The packages around the stored weddings, lowest first.
         planning-lists:
           files: ["${config-path}/actors/internal/planning/{index,suppression}/*.go", "!$test"]
@@ -421,42 +421,42 @@ linters:
             - github.com/wedsync/wedsync/actors/internal/base
             - github.com/wedsync/wedsync/actors/internal/rules
           deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/internal/planning/weddings/doc.go" }
+            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
         planning-keeper:
-          files: ["${config-path}/actors/internal/planning/keeper/*.go", "!$test"]
+          files: ["${config-path}/actors/keeper/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/internal/base
             - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/internal/planning/index
-            - github.com/wedsync/wedsync/actors/internal/planning/suppression
+            - github.com/wedsync/wedsync/actors/keeper/index
+            - github.com/wedsync/wedsync/actors/keeper/suppression
           deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/internal/planning/weddings/doc.go" }
+            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
         planning-readers:
           files: ["${config-path}/actors/internal/planning/{replies,privacy,preflight}/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/internal/base
             - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/internal/planning/index
-            - github.com/wedsync/wedsync/actors/internal/planning/suppression
-            - github.com/wedsync/wedsync/actors/internal/planning/keeper
+            - github.com/wedsync/wedsync/actors/keeper/index
+            - github.com/wedsync/wedsync/actors/keeper/suppression
+            - github.com/wedsync/wedsync/actors/keeper
           deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/internal/planning/weddings/doc.go" }
+            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
         planning-client:
-          files: ["${config-path}/actors/internal/planning/weddings/*.go", "!$test"]
+          files: ["${config-path}/actors/planning/weddings/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/wedsync/wedsync/actors/internal/pipeline/admission
+            - github.com/wedsync/wedsync/actors/queue/admission
             - github.com/wedsync/wedsync/actors/internal/base
             - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/internal/planning/index
-            - github.com/wedsync/wedsync/actors/internal/planning/suppression
-            - github.com/wedsync/wedsync/actors/internal/planning/keeper
-            - github.com/wedsync/wedsync/actors/internal/planning/privacy
-            - github.com/wedsync/wedsync/actors/internal/planning/preflight
+            - github.com/wedsync/wedsync/actors/keeper/index
+            - github.com/wedsync/wedsync/actors/keeper/suppression
+            - github.com/wedsync/wedsync/actors/keeper
+            - github.com/wedsync/wedsync/actors/keeper/privacy
+            - github.com/wedsync/wedsync/actors/planning/preflight
           deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/internal/planning/weddings/doc.go" }
+            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
         # The groups in actors/internal, lowest first.
         group-base:
           files: ["${config-path}/actors/internal/base/**/*.go", "!$test"]
@@ -483,16 +483,16 @@ linters:
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/internal/base/collect
+            - github.com/wedsync/wedsync/actors/internal/collect
             - github.com/wedsync/wedsync/actors/wording
-            - github.com/wedsync/wedsync/actors/fact
-            - github.com/wedsync/wedsync/actors/address
-            - github.com/wedsync/wedsync/actors/expression
-            - github.com/wedsync/wedsync/actors/internal/base/callhook
-            - github.com/wedsync/wedsync/actors/internal/base/shorthash
-            - github.com/wedsync/wedsync/actors/internal/rules/facts # for owners and for folding names
-            - github.com/wedsync/wedsync/actors/internal/rules/grant
-            - github.com/wedsync/wedsync/actors/internal/rules/origin
+            - github.com/wedsync/wedsync/actors/wedding/fact
+            - github.com/wedsync/wedsync/actors/event/address
+            - github.com/wedsync/wedsync/actors/event/expression
+            - github.com/wedsync/wedsync/actors/delivery/callhook
+            - github.com/wedsync/wedsync/actors/internal/shorthash
+            - github.com/wedsync/wedsync/actors/wedding/facts # for owners and for folding names
+            - github.com/wedsync/wedsync/actors/adapter/grant
+            - github.com/wedsync/wedsync/actors/event/origin
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/actors/delivery
             - github.com/wedsync/wedsync/cluster/clock
@@ -503,9 +503,9 @@ linters:
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "registry must not import actors" }
         core:
-          files: ["${config-path}/actors/internal/rules/core/*.go", "${config-path}/actors/internal/rules/hold/*.go", "${config-path}/cluster/progress/*.go", "!$test"]
+          files: ["${config-path}/actors/delivery/core/*.go", "${config-path}/actors/delivery/hold/*.go", "${config-path}/cluster/progress/*.go", "!$test"]
           list-mode: strict # plain values: no locks, goroutines or I/O
-          allow: [cmp, encoding/json, errors, fmt, hash/crc32, iter, maps, slices, time, github.com/wedsync/wedsync/actors/delivery, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/priority, github.com/wedsync/wedsync/actors/internal/base/collect, github.com/wedsync/wedsync/actors/internal/base/turns, github.com/wedsync/wedsync/actors/internal/base/times, github.com/wedsync/wedsync/actors/internal/rules/hold, github.com/wedsync/wedsync/cluster/backoff]
+          allow: [cmp, encoding/json, errors, fmt, hash/crc32, iter, maps, slices, time, github.com/wedsync/wedsync/actors/delivery, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/event/priority, github.com/wedsync/wedsync/actors/internal/collect, github.com/wedsync/wedsync/actors/delivery/turns, github.com/wedsync/wedsync/actors/internal/times, github.com/wedsync/wedsync/actors/delivery/hold, github.com/wedsync/wedsync/cluster/backoff]
         actors-internal:
           files: ["${config-path}/actors/internal/**/*.go", "!$test"]
           list-mode: lax
@@ -542,7 +542,7 @@ linters:
         api-parts:
           files: ["${config-path}/edge/api/internal/*/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/edge/api/internal/resource, github.com/wedsync/wedsync/edge/api/internal/weddingid]
+          allow: [github.com/wedsync/wedsync/edge/internal/resource, github.com/wedsync/wedsync/edge/internal/weddingid]
           deny:
             - { pkg: github.com/wedsync/wedsync/edge/api, desc: "the importer and the mirror reach the API only through their interfaces" }
         client:
@@ -568,7 +568,7 @@ linters:
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "the bystander test starts the built program, which may be another release" }
         configuration:
-          files: ["${config-path}/actors/**/*.go", "${config-path}/analytics/**/*.go", "${config-path}/cluster/**/*.go", "${config-path}/edge/**/*.go", "!${config-path}/actors/internal/runtime/simulation/simulate/*.go", "!${config-path}/actors/adapter/internal/adaptertest/*.go", "!$test"]
+          files: ["${config-path}/actors/**/*.go", "${config-path}/analytics/**/*.go", "${config-path}/cluster/**/*.go", "${config-path}/edge/**/*.go", "!${config-path}/actors/tree/simulation/simulate/*.go", "!${config-path}/actors/adapter/internal/adaptertest/*.go", "!$test"]
           list-mode: lax
           deny:
             - { pkg: github.com/alecthomas/kong, desc: "only cmd reads flags, environment and files" }
@@ -658,7 +658,7 @@ linters:
         linters: [forbidigo]
         text: (os\.(Getenv|LookupEnv|Environ|Exit)|fmt\.Print)
       # analytics/embedded re-executes the process as its child.
-      - path: ^(cmd|loadtest|analytics/embedded|actors/internal/runtime/simulation/simulate)/
+      - path: ^(cmd|loadtest|analytics/embedded|actors/tree/simulation/simulate)/
         linters: [forbidigo]
         text: os\.(Getenv|LookupEnv|Environ|Exit)
       - path: ^analytics/embedded/
@@ -672,7 +672,7 @@ linters:
       - path: ^actors/adapter/internal/adaptertest/
         linters: [errcheck, gosec]
       # These methods implement Command.
-      - path: ^actors/internal/planning/keeper/
+      - path: ^actors/keeper/
         linters: [unparam]
         text: \.run - result
       # The aliases are documented in package contract.

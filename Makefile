@@ -152,7 +152,7 @@ kubernetes-test: $(HELM) ## Apply the chart to a Kubernetes API server
 	PATH=$(TOOLS)/kubernetes/bin:$$PATH HELM=$(HELM) deploy/package/kubernetes.sh
 
 simulate-bugs: deps-go ## Put known bugs into the delivery core and the weddings' rules, and check that a seed finds each
-	go test -count=1 -timeout=30m -v -run 'FindsMutations$$' ./actors/internal/runtime/simulation ./actors/wedding/internal/model
+	go test -count=1 -timeout=30m -v -run 'FindsMutations$$' ./actors/tree/simulation ./actors/wedding/internal/model
 
 fuzz: deps-go ## Run every fuzz target for FUZZTIME, which is a number of inputs or a duration
 	$(SCRIPTS)/fuzz.sh $(FUZZTIME) $(PACKAGES)
@@ -190,7 +190,7 @@ season: deps-go deps-clickhouse ## Play random weeks of planning against a real 
 	go test -count=1 -timeout=0 -v -run '^TestSeason$$' ./loadtest/season -seeds 20 $(ARGS)
 
 simulate: deps-go ## Run the deterministic simulation (ARGS='-for 10m', or '-seed 17' to replay a seed; see docs/develop/testing.md)
-	exec go run ./actors/internal/runtime/simulation/simulate $(ARGS)
+	exec go run ./actors/tree/simulation/simulate $(ARGS)
 
 simulate-people: deps-go ## Run 100,000 seeds of the model of people and their answers (ARGS='-from 17 -seeds 1' replays one)
 	go test -count=1 -timeout=0 -run '^TestModel$$' ./actors/wedding/internal/model -seeds 100000 $(ARGS)

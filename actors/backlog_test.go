@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 

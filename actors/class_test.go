@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/event/priority"
 )
 
 // publishAs appends a numbered event about a wedding of its own, which begins in three hours if the class is urgent.

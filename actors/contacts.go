@@ -1,7 +1,7 @@
 package actors
 
 import (
-	"github.com/wedsync/wedsync/actors/internal/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 

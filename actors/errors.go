@@ -2,12 +2,12 @@ package actors
 
 import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/actors/internal/base/logops"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/profiles"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
-	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/pipeline/profiles"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/tree/integration"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
 )
 
 // Errors that a System returns.

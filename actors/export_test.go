@@ -6,10 +6,10 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/internal/rules/core"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/shard"
+	"github.com/wedsync/wedsync/actors/delivery/core"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/tree/integration"
+	"github.com/wedsync/wedsync/actors/tree/shard"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 

@@ -6,16 +6,16 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/logops"
-	"github.com/wedsync/wedsync/actors/internal/monitoring/status"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/resend"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/subscription"
-	"github.com/wedsync/wedsync/actors/internal/planning/erasure"
-	"github.com/wedsync/wedsync/actors/internal/planning/mailbox"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
+	"github.com/wedsync/wedsync/actors/pipeline/subscription"
+	"github.com/wedsync/wedsync/actors/planning/mailbox"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
 )
 
 // The arguments and results of the methods in this file.

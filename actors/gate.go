@@ -1,6 +1,6 @@
 package actors
 
-import "github.com/wedsync/wedsync/actors/internal/planning/gate"
+import "github.com/wedsync/wedsync/actors/planning/gate"
 
 // Gate returns the check for the events from outside that would change a wedding.
 func (s *System) Gate(types gate.Types) *gate.Gate {

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
+	"github.com/wedsync/wedsync/actors/tree/integration"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 )

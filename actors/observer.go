@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/base/remote"
-	obs "github.com/wedsync/wedsync/actors/internal/monitoring/observer"
+	obs "github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
 // The parameters and results of [System.Actors].

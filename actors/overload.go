@@ -4,8 +4,8 @@ import (
 	"runtime"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/event/priority"
+	"github.com/wedsync/wedsync/actors/queue/admission"
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 

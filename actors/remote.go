@@ -3,14 +3,14 @@ package actors
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/internal/base/remote"
-	"github.com/wedsync/wedsync/actors/internal/monitoring/health"
-	"github.com/wedsync/wedsync/actors/internal/monitoring/status"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/egress"
-	"github.com/wedsync/wedsync/actors/internal/planning/erasure"
-	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/monitoring/health"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
+	"github.com/wedsync/wedsync/actors/pipeline/egress"
+	"github.com/wedsync/wedsync/actors/tree/integration"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
 // Peers exchanges requests with the other nodes. *peers.Peers implements it. Its methods may be called concurrently.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/internal/planning/preflight"
-	"github.com/wedsync/wedsync/actors/internal/planning/reminders"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/shard"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/planning/preflight"
+	"github.com/wedsync/wedsync/actors/planning/reminders"
+	"github.com/wedsync/wedsync/actors/tree/shard"
 )
 
 // checkSettled is a clock.Check for the work that has not reached an actor, a worker or a loop yet.

@@ -9,12 +9,12 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/delivery"
-	"github.com/wedsync/wedsync/actors/internal/monitoring/metrics"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/host"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/shard"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/wedding"
+	"github.com/wedsync/wedsync/actors/metrics"
+	"github.com/wedsync/wedsync/actors/tree"
+	"github.com/wedsync/wedsync/actors/tree/host"
+	"github.com/wedsync/wedsync/actors/tree/integration"
+	"github.com/wedsync/wedsync/actors/tree/shard"
+	"github.com/wedsync/wedsync/actors/tree/wedding"
 	"github.com/wedsync/wedsync/cluster/job"
 )
 

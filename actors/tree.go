@@ -3,13 +3,13 @@ package actors
 import (
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/internal/base/logops"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/channel"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/host"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/shard"
-	"github.com/wedsync/wedsync/actors/internal/runtime/tree/wedding"
+	"github.com/wedsync/wedsync/actors/tree"
+	"github.com/wedsync/wedsync/actors/tree/channel"
+	"github.com/wedsync/wedsync/actors/tree/host"
+	"github.com/wedsync/wedsync/actors/tree/integration"
+	"github.com/wedsync/wedsync/actors/tree/shard"
+	"github.com/wedsync/wedsync/actors/tree/wedding"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
 )
 
 // wireRuntime creates the runtime, and the clients through which the services reach the actors.

@@ -1,9 +1,9 @@
 package actors
 
 import (
-	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/internal/planning/privacy"
-	"github.com/wedsync/wedsync/actors/internal/planning/weddings"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/keeper/privacy"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 )
 
 // Weddings reads and changes weddings; see [System.Weddings].

@@ -12,7 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/peers"
 )

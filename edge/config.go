@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/actors/event/tracing"
 	"github.com/wedsync/wedsync/edge/access"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/actors/event/tracing"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 

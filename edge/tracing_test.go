@@ -12,7 +12,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
-	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/actors/event/tracing"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/problem"
 )

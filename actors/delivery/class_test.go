@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/delivery"
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/event/priority"
 )
 
 func TestLaneHasTheHighestClassOfItsItems(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/base/turns"
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/delivery/turns"
+	"github.com/wedsync/wedsync/actors/event/priority"
 )
 
 // The default limits on concurrent calls.

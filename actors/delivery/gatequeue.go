@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/delivery/turns"
 )
 
 // enqueue adds an integration to its owner's queue.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/base/turns"
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/delivery/turns"
+	"github.com/wedsync/wedsync/actors/event/priority"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Lanes is a set of FIFO queues, one per key. Each lane has at most one item in flight, and different lanes

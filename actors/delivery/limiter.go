@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // maxInterval prevents overflow at very low rates.

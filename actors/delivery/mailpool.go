@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/delivery/turns"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/turns"
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/event/priority"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 

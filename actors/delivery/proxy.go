@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/delivery/callhook"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/callhook"
 )
 
 const (

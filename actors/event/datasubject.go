@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/address"
-	"github.com/wedsync/wedsync/actors/internal/base/sift"
+	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/internal/sift"
 )
 
 // DataSubject is a couple or a person whose personal data is to be exported or erased. Its methods report

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/event/priority"
 )
 
 // Delivery is one event to be sent to one integration and recipient. It is immutable once it is in the log.

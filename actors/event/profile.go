@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 // TypeClientProfile is the event type of a delivery that carries a client profile. No actual event has this type.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // An integration can share the account of another integration with the same vendor. For example, a supplier can

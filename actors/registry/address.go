@@ -15,7 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // A secret is sent only to the address that it was entered for. If an integration's address changes, the registry

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // A system that follows a wedding's changes would keep a cancelled wedding forever, so it gets wedding.cancelled even if its mapping

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
+	"github.com/wedsync/wedsync/actors/event/expression"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 

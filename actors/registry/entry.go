@@ -11,8 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 )
 
 // Entry is a snapshot of an integration's configuration and secrets. It is shared and safe for concurrent use, so

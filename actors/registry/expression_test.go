@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
+	"github.com/wedsync/wedsync/actors/event/expression"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 

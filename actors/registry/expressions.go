@@ -10,8 +10,8 @@ import (
 	"github.com/expr-lang/expr/types"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/event/expression"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // ExpressionError reports that a mapping's expression is invalid or failed for an event.

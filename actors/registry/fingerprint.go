@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 )
 
 // Fingerprint returns a hash of the integrations, secrets, mappings, contacts and settings that are in effect, and of the

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter/grant"
+	"github.com/wedsync/wedsync/actors/delivery/callhook"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/callhook"
-	"github.com/wedsync/wedsync/actors/internal/rules/grant"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"

@@ -10,8 +10,8 @@ import (
 	"weak"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/grant"
 )
 
 // index is the in-memory view of the configuration. It has no lock of its own. Callers must hold Registry.mu: for

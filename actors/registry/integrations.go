@@ -11,7 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Put creates or replaces an integration, and returns it as stored, with its category and new revision. If

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/grant"
 )
 
 // copyToSecret stores a grant.LegacyCopy for nodes of 1.6, unless a user has entered another value meanwhile.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 // Planner holds the addresses that get the events that the planner must see, without a mapping. Nothing is stored for

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 // Mentioning returns the IDs of a vendor's integrations whose settings may have an address, in any spelling. It can

@@ -15,7 +15,7 @@ import (
 	"github.com/tink-crypto/tink-go/v2/tink"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/event/origin"
 )
 
 // sealedV1 is the first byte of a sealed value. Tink's ciphertext of the JSON-encoded secrets follows it.

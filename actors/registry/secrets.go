@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/grant"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // secretField is the prefix of adapter.Problem.Field for a secret.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // isAgency reports whether the owner is the given agency.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 )
 
 // MailboxTag returns a number that tells an email address from a person's other ones, and 0 for any other address. It is too short to

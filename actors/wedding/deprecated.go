@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Urgent reports whether a change must not be held until the given time.

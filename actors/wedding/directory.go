@@ -1,8 +1,8 @@
 package wedding
 
 import (
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 )
 
 // Directory knows the current integrations and mappings.

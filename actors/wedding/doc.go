@@ -6,7 +6,7 @@
 //
 // # Parts
 //
-// A Wedding composes these packages in actors/internal/rules. Each imports only those above it, and documents the fields and methods
+// A Wedding composes the packages in its folder. Each imports only those above it, and documents the fields and methods
 // of the types that have an alias here (aliases.go and deprecated_aliases.go).
 //
 //	facts       what is true, and who said so

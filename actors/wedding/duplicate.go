@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/answers"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
-	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // A person does not know which stored wedding a message came from. When a duplicate goes, the wedding therefore inherits what it has

@@ -3,8 +3,8 @@ package wedding
 import (
 	"encoding/json"
 
-	"github.com/wedsync/wedsync/actors/internal/rules/editing"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Announce returns the usual events for changing facts to new values. It leaves out the values that the wedding already has. A value

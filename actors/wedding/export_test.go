@@ -1,6 +1,6 @@
 package wedding
 
-import "github.com/wedsync/wedsync/actors/internal/rules/brief"
+import "github.com/wedsync/wedsync/actors/wedding/brief"
 
 // Snapshot returns what is true now.
 func (w *Wedding) Snapshot() *brief.Snapshot { return w.snapshot() }

@@ -2,7 +2,7 @@ package wedding
 
 import (
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // MinorFacts returns the names of the facts whose changes can be minor.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 )
 
 // Match is a Person of a wedding whom a data subject's address reaches or has reached.

@@ -8,8 +8,8 @@ import (
 	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // A wedding is stored under a key that never changes, and callers name it by its ID or an alias. The two usually agree.

@@ -3,8 +3,8 @@ package wedding
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // Release 1.7 sent changes only to some participants, and to the couple only on their own channel. The upgrade must not send a message,

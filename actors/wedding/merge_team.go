@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // absorbTeam adds another wedding's participants, vacancies and draft. The same ID can mean another supplier here, so it also changes

@@ -1,16 +1,16 @@
 package wedding
 
 import (
-	"github.com/wedsync/wedsync/actors/internal/rules/answers"
-	"github.com/wedsync/wedsync/actors/internal/rules/brief"
-	"github.com/wedsync/wedsync/actors/internal/rules/editing"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
-	"github.com/wedsync/wedsync/actors/internal/rules/reach"
-	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
-	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
-	"github.com/wedsync/wedsync/actors/internal/rules/team"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/reach"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // A Wedding is flat, because its fields are its stored and released form. The methods in this file give each part the fields that it

@@ -1,6 +1,6 @@
 package wedding
 
-import "github.com/wedsync/wedsync/actors/internal/rules/facts"
+import "github.com/wedsync/wedsync/actors/wedding/facts"
 
 // Policy says what the installation wants participants to be told.
 type Policy interface {

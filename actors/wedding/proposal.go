@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Screen turns the changes that an event's sender may not make into a proposal, on a channel that only the planner can

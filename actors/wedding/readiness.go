@@ -3,7 +3,7 @@ package wedding
 import (
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 )
 
 // NewPreflight combines the weddings of the next days, which must be ordered by start. It adds a problem to each wedding for each

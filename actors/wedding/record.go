@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
-	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/record"
+	"github.com/wedsync/wedsync/actors/wedding/recordsync"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // The reasons why a system's record lacks a fact; see [Row].

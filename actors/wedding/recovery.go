@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/times"
-	"github.com/wedsync/wedsync/actors/internal/rules/brief"
+	"github.com/wedsync/wedsync/actors/internal/times"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
 )
 
 // RestoreSource is the fact and the source of the problem that a wedding has while it awaits review after a restore.

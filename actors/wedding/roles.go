@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
-	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // Refresh gives the participants without a role of their own the current role of their contact, and updates their items. From its

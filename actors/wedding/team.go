@@ -3,7 +3,7 @@ package wedding
 import (
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // SameRole reports whether two names mean the same role. Case, accents and punctuation are ignored.

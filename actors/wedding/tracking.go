@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // Supersedes reports whether newer has later values of the facts in older and repeats its other fields, about the same wedding.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/outreach"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/outreach"
 )
 
 // Urgent reports whether a change to the wedding may be urgent now. The entry lacks the times of the items and of former

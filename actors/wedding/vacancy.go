@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // rolePrefix, followed by the slug of a role, names the problem of a vacancy.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // View is a wedding as the API and its channel present it.

@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 )
 
 //go:embed *.yaml

@@ -16,9 +16,9 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 

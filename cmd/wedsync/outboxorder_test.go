@@ -12,9 +12,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/outbox"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 

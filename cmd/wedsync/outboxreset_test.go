@@ -11,8 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/outbox"
 	"github.com/wedsync/wedsync/loadtest/pgtest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
+	"github.com/wedsync/wedsync/edge/outbox"
 )
 
 func TestOutboxSchemaKeepsOldRowsAndStaysPrivate(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
+	"github.com/wedsync/wedsync/edge/outbox"
 	"github.com/wedsync/wedsync/loadtest/pgtest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )

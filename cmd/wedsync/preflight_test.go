@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	api "github.com/wedsync/wedsync/edge/client"
-	"github.com/wedsync/wedsync/edge/sheet"
+	"github.com/wedsync/wedsync/edge/export/sheet"
 	"github.com/wedsync/wedsync/loadtest/imaptest"
 )
 

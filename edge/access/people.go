@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 

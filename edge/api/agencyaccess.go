@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api/internal/weddingid"
+	"github.com/wedsync/wedsync/edge/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api/internal/roster"
 	"github.com/wedsync/wedsync/edge/ingest"
-	"github.com/wedsync/wedsync/edge/internal/roster"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/edge/api/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/input/schedule"
+	"github.com/wedsync/wedsync/edge/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 

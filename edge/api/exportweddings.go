@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/export/sheet"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/sheet"
 )
 
 type csvOutput struct {

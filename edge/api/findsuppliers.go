@@ -5,13 +5,13 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api/internal/roster"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/roster"
 )
 
 // FindSuppliers returns one page of the suppliers who match a search, by name, and the number of all who match. Pages start at 1.

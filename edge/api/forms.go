@@ -7,7 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/api/internal/resource"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 )
 
 // Prefixes of the form fields for a vendor's settings and secrets. Problems use the same field names.

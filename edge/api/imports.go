@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api/internal/importer"
+	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/incidents"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"

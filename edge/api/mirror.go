@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api/internal/mirror"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 

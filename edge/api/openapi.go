@@ -77,8 +77,8 @@ func schemaName(t reflect.Type, hint string) string {
 	if t.Name() == "Field" && strings.Contains(t.PkgPath(), "/actors/adapter") {
 		return "Vendor" + name
 	}
-	isPartOfWedding := strings.Contains(t.PkgPath(), "/actors/internal/rules/") || strings.HasSuffix(t.PkgPath(), "/keeper")
-	if isPartOfWedding || strings.HasSuffix(t.PkgPath(), "/wedding") || strings.HasSuffix(t.PkgPath(), "/weddings") {
+	_, folder, _ := strings.Cut(t.PkgPath(), "/actors/")
+	if strings.HasPrefix(folder, "wedding") || folder == "keeper" || folder == "planning/weddings" {
 		return "Wedding" + name
 	}
 	return name

@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api/internal/mirror"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // OutboxRemoval is a part of a [Write] that may have to wait for approval.

@@ -7,7 +7,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 )
 
 // PageOf returns the name, logo, color and language that an integration's messages have, as far as they are set. It

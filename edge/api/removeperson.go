@@ -5,8 +5,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/edge/access"
 )
 

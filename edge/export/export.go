@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/sheet"
+	"github.com/wedsync/wedsync/edge/export/sheet"
 )
 
 const (

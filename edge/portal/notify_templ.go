@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/signs"
+	"github.com/wedsync/wedsync/edge/internal/signs"
 )
 
 func contactsPage(v *visit, all []contact, unmapped map[string]bool, accounts []account, waiting pendingContact, form contactForm) templ.Component {

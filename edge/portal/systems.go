@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/guides"
+	"github.com/wedsync/wedsync/edge/internal/guides"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 )

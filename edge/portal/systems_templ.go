@@ -11,10 +11,11 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import (
 	"crypto/rand"
+	"slices"
+
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/signs"
-	"slices"
+	"github.com/wedsync/wedsync/edge/internal/signs"
 )
 
 func systemsPage(v *visit, all []api.Integration, needAttention []string, vendors []adapter.Description) templ.Component {

@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/semaphore"
 
-	"github.com/wedsync/wedsync/edge/internal/livelist"
+	"github.com/wedsync/wedsync/edge/ws/internal/livelist"
 )
 
 // hub keeps one feed for each channel or pattern that has subscribers. It is safe for concurrent use.

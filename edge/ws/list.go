@@ -11,7 +11,7 @@ import (
 	"github.com/centrifugal/protocol"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/internal/livelist"
+	"github.com/wedsync/wedsync/edge/ws/internal/livelist"
 )
 
 // listChanged is the type of the events on a list's channel. Their payload is a livelist.Update.

@@ -102,7 +102,7 @@
 // unsubscribing, the budget, quiet hours, filters, transforms, the planner's row and the SLO. Each kind lists its
 // exceptions.
 //
-// TestTableIsComplete fails if actors/internal/rules/outreach gains an outcome, or actors/internal/planning/compose a step,
+// TestTableIsComplete fails if actors/wedding/outreach gains an outcome, or actors/planning/compose a step,
 // that the table lacks.
 //
 // # Shared accounts

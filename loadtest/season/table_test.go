@@ -73,7 +73,7 @@ func compareLists(t *testing.T, table string, known, declared []string) {
 
 // outcomes returns the constants of outreach.Kind.
 func outcomes() (names []string) {
-	for _, spec := range nodesIn[*ast.ValueSpec](source("rules/outreach")...) {
+	for _, spec := range nodesIn[*ast.ValueSpec](source("wedding/outreach")...) {
 		if id, ok := spec.Type.(*ast.Ident); ok && id.Name == "Kind" && len(spec.Values) > 0 {
 			names = append(names, spec.Names[0].Name)
 		}
@@ -94,9 +94,9 @@ func composerSteps() (names []string) {
 	return names
 }
 
-// source parses a package of actors/internal.
+// source parses a package of actors.
 func source(pkg string) (files []ast.Node) {
-	for _, path := range must.Get(filepath.Glob(filepath.Join("..", "..", "actors", "internal", pkg, "*.go"))) {
+	for _, path := range must.Get(filepath.Glob(filepath.Join("..", "..", "actors", pkg, "*.go"))) {
 		if !strings.HasSuffix(path, "_test.go") {
 			files = append(files, must.Get(parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)))
 		}

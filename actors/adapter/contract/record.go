@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
 // RecordWriter is a connection that can write the current wedding.

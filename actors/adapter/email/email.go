@@ -20,8 +20,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
-	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 func init() {

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
-	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 // reply reads a mail that is not a report from a mail system.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
-	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/event/origin"
 )
 
 // seal is the part of a Message-ID by which a reply is compared with the mail that it answers. Mail programs copy that ID

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
-	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 // rsvpBytes is the size of the largest calendar reply that is read.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 // The values of inbound_server for the receivers that do not put their name in Authentication-Results.

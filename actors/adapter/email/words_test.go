@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/event/origin"
 )
 
 // asked returns a mail from Bloom that asks to confirm a new time, with a schedule of some items.

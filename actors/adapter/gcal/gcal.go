@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/adapter/internal/oauth"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
@@ -24,8 +25,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/grant"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 

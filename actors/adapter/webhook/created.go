@@ -18,8 +18,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/event/expression"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
 // Some systems choose a record's ID. The url setting then creates the record, and its ID becomes the wedding's link.

@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/event/expression"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
 // lines returns a setting that may have several lines.

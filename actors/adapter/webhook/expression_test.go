@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
+	"github.com/wedsync/wedsync/actors/event/expression"
 )
 
 // The body expression builds the request body, and its errors say where it failed.

@@ -13,10 +13,10 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
-	"github.com/wedsync/wedsync/actors/fact"
-	"github.com/wedsync/wedsync/actors/internal/rules/origin"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/event/expression"
+	"github.com/wedsync/wedsync/actors/event/origin"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
 // The variable with the message that a person would get, and its fields.

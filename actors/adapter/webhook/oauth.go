@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/adapter/internal/oauth"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/grant"
 )
 
 var _ contract.Renewer = (*genericConn)(nil)

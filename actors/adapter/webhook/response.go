@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/oauth"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/event/expression"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
 // The reasons of failures that a response's status does not show.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
 // statusIn returns the status that an event implies, for a request that has no stored wedding.

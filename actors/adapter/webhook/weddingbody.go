@@ -12,9 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/expression"
-	"github.com/wedsync/wedsync/actors/fact"
-	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/event/expression"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
 // A body expression that uses the wedding is evaluated for each attempt, so its delivery stores the event instead of a body.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors/incidents"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/cluster"
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/fitness"
+	"github.com/wedsync/wedsync/cluster/fitness"
 	"github.com/wedsync/wedsync/edge"
 )
 

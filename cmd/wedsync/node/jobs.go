@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/incidents"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge"
 )

@@ -8,12 +8,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/incidents"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox"
 )
 
 // These leases elect the one node that reads the outbox, and the one that deletes its expired checksums.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/incidents"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge"
 )

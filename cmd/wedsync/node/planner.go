@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 

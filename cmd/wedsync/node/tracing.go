@@ -17,7 +17,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/resource"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
-	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/actors/event/tracing"
 )
 
 // Special values of tracing.endpoint.

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/timeofday"
+	"github.com/wedsync/wedsync/actors/wedding/timeofday"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 

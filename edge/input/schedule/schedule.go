@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/timeofday"
+	"github.com/wedsync/wedsync/actors/wedding/timeofday"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/edge/input/internal/icalendar"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )

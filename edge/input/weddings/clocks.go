@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/timeofday"
+	"github.com/wedsync/wedsync/actors/wedding/timeofday"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event/address"
 )
 
 // entry is what someone has typed about one supplier, as in "Rosa Lang (flowers), rosa@example.com - deposit paid". Each word

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/timeofday"
+	"github.com/wedsync/wedsync/actors/wedding/timeofday"
 )
 
 // wholeNumber matches 120, 120.00 and 1,200. It does not match 120.000, which could be either of two numbers.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 )
 
 // readInto adds the row's facts and people to its wedding.

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/timeofday"
+	"github.com/wedsync/wedsync/actors/wedding/timeofday"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 

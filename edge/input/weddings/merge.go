@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 )
 
 // wedding collects the rows of one wedding.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 

@@ -3,8 +3,8 @@ package oauth
 import (
 	"context"
 
+	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/grant"
 )
 
 // sourceInMemory is the token source of a connection that no registry has made. The caller holds fetchLock.

@@ -1,6 +1,6 @@
 package protocol
 
-import "github.com/wedsync/wedsync/actors/address"
+import "github.com/wedsync/wedsync/actors/event/address"
 
 // PhoneNumber returns a number with a country code in E.164 format, and "" for anything else.
 func PhoneNumber(s string) string {

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
-	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // This file has the oracle's own run sheet, and the steps that change it. Times are minutes of the wedding day.

@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/answers"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
-	"github.com/wedsync/wedsync/actors/internal/rules/team"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// This file mirrors actors/internal/planning/keeper: the Keeper's commands, the directory and the policy.
+// This file mirrors actors/keeper: the Keeper's commands, the directory and the policy.
 
 func (m *model) Passes(_ *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool {
 	return p.Owner != nil && slices.ContainsFunc(m.supplierOf(p.PersonKey()).inboxes, func(in *inbox) bool {

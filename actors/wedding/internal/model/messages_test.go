@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// This file mirrors the router, actors/internal/planning/reminders and the vendors.
+// This file mirrors the router, actors/planning/reminders and the vendors.
 
 // message is a delivery.
 type message struct {

@@ -88,7 +88,7 @@ var mutations = []mutation{
 // apply returns the absolute path of the mutated file and its new contents.
 func (m mutation) apply(t *testing.T) (path, source string) {
 	t.Helper()
-	path = must(filepath.Abs("../../../internal/rules/" + m.file))
+	path = must(filepath.Abs("../../" + m.file))
 	source = string(must(os.ReadFile(path)))
 	if n := strings.Count(source, m.old); n != 1 {
 		t.Fatalf("%s contains %q %d times, want once; update the mutation %q", m.file, m.old, n, m.name)

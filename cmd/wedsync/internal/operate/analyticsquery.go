@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/sheet"
+	"github.com/wedsync/wedsync/edge/export/sheet"
 )
 
 type analyticsQueryCmd struct {

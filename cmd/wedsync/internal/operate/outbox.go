@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/outbox"
 )
 
 // OutboxCmd is "wedsync outbox".

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
-	"github.com/wedsync/wedsync/edge/sheet"
+	"github.com/wedsync/wedsync/edge/export/sheet"
 )
 
 // PreflightCmd is "wedsync preflight".

@@ -19,9 +19,9 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/guides"
+	"github.com/wedsync/wedsync/edge/internal/guides"
+	"github.com/wedsync/wedsync/edge/internal/signs"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
-	"github.com/wedsync/wedsync/edge/signs"
 )
 
 func vendorChoice(search string, found []adapter.Description, begun []site.Member) templ.Component {

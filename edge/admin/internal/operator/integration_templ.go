@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/signs"
+	"github.com/wedsync/wedsync/edge/internal/signs"
 )
 
 func integrationBody(v *site.Visit, x *integrationView) templ.Component {

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/signs"
+	"github.com/wedsync/wedsync/edge/internal/signs"
 )
 
 func overviewBody(v *site.Visit, o overview, numbers templ.Component) templ.Component {

@@ -22,7 +22,7 @@ function clockText(start) {
  */
 
 /**
- * Reads a time such as 15:30, 1530, 3:30pm or 3p by the rule of actors/timeofday, whose testdata has the cases. Any other text has no clocks.
+ * Reads a time such as 15:30, 1530, 3:30pm or 3p by the rule of actors/wedding/timeofday, whose testdata has the cases. Any other text has no clocks.
  * @param {string} text
  * @param {{start: number, pm: boolean}} [above] the row typed before it
  * @returns {Reading}

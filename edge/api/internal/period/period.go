@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 

@@ -1,0 +1,101 @@
+package keeper
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/index"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+const (
+	// privateKeptFor is how long an unchanged private copy is kept, whatever its date. Its owner may be long gone.
+	privateKeptFor = 5 * 365 * 24 * time.Hour
+	// unknownKeptFor is how long the recipients of an integration are kept if this node neither has it nor has seen its
+	// deletion.
+	unknownKeptFor = 30 * 24 * time.Hour
+)
+
+// expired reports whether a wedding is no longer kept.
+func (s *Service) expired(w *wedding.Wedding) bool {
+	return w.Entry().Expired(s.Now()) || w.Private != nil && s.Now().Sub(w.Changed) > privateKeptFor
+}
+
+// orphaned reports whether a recipient's integration has been deleted.
+func (s *Service) orphaned(r *tracking.Recipient) bool {
+	_, exists := s.Registry.Lookup(r.Integration)
+	return !exists && (s.Registry.Deleted(r.Integration) || s.Now().Sub(r.DeliveredAt) > unknownKeptFor)
+}
+
+// sweep deletes expired weddings, contacts and delete markers, and the remains of deleted integrations and interrupted writes. It also
+// repairs index entries, and converts the comments and lists of release 1.2 in the weddings that have not changed since.
+func (s *Service) sweep(ctx context.Context) error {
+	if err := s.Index.Await(ctx); err != nil {
+		return err
+	}
+	store, deleted := s.Journal.Weddings(), 0
+	var failed error // one wedding must not keep the others from expiring
+	err := store.Each(ctx, func(id string, data []byte) error {
+		expired, err := s.sweepWedding(ctx, id, data)
+		if err != nil {
+			failed = err
+		} else if expired {
+			deleted++
+		}
+		return ctx.Err()
+	})
+	if deleted > 0 {
+		s.Log.Info().Int("weddings", deleted).Msg("deleted expired weddings")
+	}
+	if err != nil {
+		return err
+	}
+	for _, e := range s.Index.Find(wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Expired(s.Now()) }}) {
+		if _, err = store.Get(ctx, e.Key); errors.Is(err, journal.ErrNotFound) { // the entry was stored, but its wedding was not
+			err = store.Delete(ctx, e.Key)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if s.ExpireContacts != nil {
+		failed = errors.Join(failed, s.ExpireContacts(ctx))
+	}
+	return errors.Join(failed, s.Journal.ExpireDeletions(ctx, s.Now()))
+}
+
+func (s *Service) sweepWedding(ctx context.Context, id string, data []byte) (expired bool, err error) {
+	w, err := Decode(data)
+	w.StoredAs(id)
+	switch {
+	case err != nil:
+		err = s.rebuild(ctx, id)
+	case w.AliasOf != "":
+		if _, err = s.Journal.Weddings().Get(ctx, w.AliasOf); errors.Is(err, journal.ErrNotFound) {
+			err = s.Journal.Weddings().Delete(ctx, id)
+		} else if err == nil && s.Index.At(id) != nil {
+			err = s.Journal.Weddings().SaveEntry(ctx, id, []byte(index.AliasEntry))
+		}
+	case s.expired(w):
+		result, err := s.Do(ctx, id, &Delete{IfExpired: true})
+		return result.Err() == nil, err
+	case slices.ContainsFunc(w.Recipients, s.orphaned), s.outdated(ctx, w), !s.Index.Agrees(id, w, data):
+		_, err = s.Do(ctx, id, &Prune{})
+	}
+	return false, err
+}
+
+// Prune removes the recipients of deleted integrations, converts the data of earlier releases, and rewrites the index entry.
+type Prune struct{}
+
+func (*Prune) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.entry = nil
+	k.scopeOldList(ctx)
+	k.w.Recipients = slices.DeleteFunc(k.w.Recipients, k.orphaned)
+	return Result{}, nil
+}

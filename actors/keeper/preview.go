@@ -1,0 +1,128 @@
+package keeper
+
+import (
+	"context"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/cluster/progress"
+)
+
+// Notification is a delivery that a patch would cause, for one recipient.
+type Notification struct {
+	tracking.Address
+	Owner   facts.Owner // of the integration
+	Channel string
+	Type    string
+	// Message returns what a person would read. It is nil for a system, and for an event that an earlier message includes.
+	Message func() *routing.Message
+}
+
+// PreviewPatch applies the events of a [Patch] to w, which is the caller's copy of the wedding, and returns the
+// deliveries that the current mappings would send. It publishes and stores nothing.
+func (s *Service) PreviewPatch(w *wedding.Wedding, events []*event.Event, channels []string) (all []Notification) {
+	now := s.Now()
+	copies := (&Keeper{Service: s, w: w}).copies(&Patch{Events: events, Channels: channels})
+	w.Merge(now, s.admitted(w, copies)...)
+	together := map[tracking.Address][]*event.Event{}
+	dir := s.Directory()
+	for _, ev := range copies {
+		st := s.Statement(ev)
+		for _, match := range s.Registry.Resolve(ev) {
+			d, skipped, err := s.Router.Route(match, ev, now)
+			if err != nil || skipped != "" {
+				continue
+			}
+			r := Routed{Match: match, Delivery: d}
+			toPerson := st != nil && IsPersonal(d.Category)
+			if toPerson && !s.previewRoute(w, dir, r, st) {
+				continue
+			}
+			for _, to := range s.Addresses(d) {
+				n := Notification{Address: to, Owner: match.Entry.Integration.Principal(), Channel: ev.Channel, Type: ev.Type}
+				together[to] = append(together[to], ev)
+				if toPerson && len(together[to]) == 1 { // the person's first message says everything
+					n.Message = func() *routing.Message {
+						return s.Router.Message(match, s.Compose(w, r, together[to], previewToken))
+					}
+				}
+				all = append(all, n)
+			}
+		}
+	}
+	for _, to := range w.DelayRecipients(s.Directory()) {
+		n := Notification{Address: to, Owner: w.Peek(to).Owner, Type: event.WeddingUpdate}
+		if p := w.ParticipantOf(n.Owner); p != nil && len(p.ChannelsOrDefault()) > 0 {
+			n.Channel = p.ChannelsOrDefault()[0]
+		}
+		all = append(all, n)
+	}
+	return all
+}
+
+// previewToken leads nowhere, because a real one could answer for the person.
+const previewToken = "personal-link"
+
+// previewRoute routes a delivery to a person in a copy of a wedding, and reports whether the person needs it.
+func (s *Service) previewRoute(w *wedding.Wedding, dir wedding.Directory, r Routed, st *facts.Statement) bool {
+	due := s.due(r, st)
+	verdict := w.Route(dir, due.To, due.Owner, st, s.Now())
+	r.Delivery.Contents = []event.Content{verdict.Content}
+	return verdict.Skip == ""
+}
+
+// PreviewEvent returns an event with the wedding that it alone describes, for the preview of a message to a person. It reads
+// no wedding, because the caller may not be allowed to see one.
+func (s *Service) PreviewEvent(ev *event.Event, integration string) *event.Event {
+	entry, ok := s.Registry.Lookup(integration)
+	if !ok || !IsPersonal(entry.Integration.Category) {
+		return ev
+	}
+	st := s.Statement(ev)
+	if st == nil || len(st.Facts) == 0 {
+		return ev
+	}
+	w := &wedding.Wedding{ID: firstKey(st)}
+	w.Merge(s.Now(), st)
+	r := Routed{Match: registry.Match{Entry: entry}, Delivery: &event.Delivery{Integration: integration, Contents: []event.Content{st.Content(w.ID)}}}
+	return s.Compose(w, r, []*event.Event{ev}, "")[0]
+}
+
+// PreviewApplied returns a copy of the wedding whose facts an event states, as it is or will be once the event has been applied. It
+// returns nil if there is none.
+func (s *Service) PreviewApplied(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
+	st := s.Statement(ev)
+	if st == nil || len(st.Facts) == 0 {
+		return nil, nil
+	}
+	at, err := s.place(ctx, st)
+	if at.Found == nil || err != nil {
+		return nil, err
+	}
+	w, version := at.Found, at.Found.Version
+	if w.AdmitsAuthor(st) {
+		w.Merge(s.Now(), st)
+	}
+	if w.Version == version || !w.KeepsUpToDate() {
+		return w, nil
+	}
+	if pending, err := s.unapplied(ctx, ev.Seq); pending || err != nil {
+		return w, err
+	}
+	at, err = s.place(ctx, st) // it has been applied since, or belongs to a deleted wedding with the same ID
+	return at.Found, err
+}
+
+// unapplied reports whether the event at a position may still be applied to its wedding, by routing or from the backlog.
+func (s *Service) unapplied(ctx context.Context, seq uint64) (bool, error) {
+	if routed, err := s.Journal.RoutedUpTo(ctx); routed < seq || err != nil {
+		return true, err
+	}
+	backlog, err := s.Journal.Weddings().Backlog(ctx)
+	return slices.ContainsFunc(backlog, func(span progress.Span) bool { return span.From <= seq && seq <= span.To }), err
+}

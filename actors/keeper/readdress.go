@@ -1,0 +1,22 @@
+package keeper
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+)
+
+// Readdress asks a participant again at a corrected address; see [wedding.Wedding.Readdress].
+type Readdress struct {
+	Participant string           `json:"participant"`
+	Wrong       tracking.Address `json:"wrong,omitzero"`
+	Right       tracking.Address `json:"right"`
+	// Owner replaces Participant in the supplier's other weddings; see [wedding.Wedding.Follow].
+	Owner facts.Owner `json:"owner,omitempty"`
+}
+
+func (c *Readdress) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return refusal(k.readdress(c)), nil
+}

@@ -1,0 +1,96 @@
+package keeper_test
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
+	t.Parallel()
+	barn := event.Fact{Name: facts.Place, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
+	original := event.Delivery{Integration: "crm", Contents: []event.Content{{Wedding: "c1", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
+	for name, replay := range map[string]int{"a routed delivery": 0, "a replay whose original expires again": 1} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o, ctx := newOldWedding(t), t.Context()
+			k := o.NewKeeper("c1", 1)
+			o.Ask = func(ctx context.Context, _ string, r keeper.Request) (keeper.Result, error) {
+				return k.ProcessOne(ctx, r)
+			}
+			o.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
+
+			d := original
+			d.Replay = replay
+			_, err := o.Begin(ctx, &d)
+			o.must(err)
+			unsaved, err := o.Delivered(ctx, &d, nil, keeper.Told{})
+			o.must(err)
+			if replay == 0 && unsaved == nil {
+				t.Fatal("the success had a save of its own")
+			}
+
+			k = o.NewKeeper("c1", 2)
+			if replay > 0 {
+				o.must(o.Failed(ctx, &original, event.Dead, "expired"))
+			}
+			if unsaved != nil {
+				o.must(unsaved.Checkpoint(ctx))
+			}
+			stored, err := o.At(ctx, "c1")
+			o.must(err)
+			if held := stored.Peek(tracking.Address{Integration: "crm"}).Holds[barn.Name]; held.Value != barn.Value {
+				t.Errorf("the wedding says that the system has %q, want %q", held.Value, barn.Value)
+			}
+		})
+	}
+}
+
+func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	o, ctx := newOldWedding(t), t.Context()
+	for i := range 60 {
+		o.saved.Merge(o.now, o.publish(rand.Text(), fmt.Sprint("s", i))...)
+	}
+	data, err := keeper.Encode(o.saved)
+	o.must(err)
+	o.must(o.Journal.Weddings().Delete(ctx, "c1"))
+	revision, err := o.Journal.Weddings().SaveBeginning(ctx, "k7", data, 0, 0)
+	o.must(err)
+	o.saved.Remarked = 7
+	data, err = keeper.Encode(o.saved)
+	o.must(err)
+	_, err = o.Journal.Weddings().SaveBeginning(ctx, "k7", data, len("}"), revision)
+	o.must(err)
+	oldestMessage := func() uint64 {
+		status, err := o.Journal.Status(ctx)
+		o.must(err)
+		return collect.First(status.Streams, func(s journal.StreamStatus) bool { return s.Name == "WED" }).FirstSeq
+	}
+	base := oldestMessage()
+
+	o.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
+	barn := event.Fact{Name: facts.Place, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
+	d := event.Delivery{Integration: "crm", Contents: []event.Content{{Wedding: "k7", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
+	_, err = o.Delivered(ctx, &d, nil, keeper.Told{})
+	o.must(err)
+	if oldestMessage() == base {
+		t.Error("the result has left the replaced values in the log")
+	}
+	stored, err := o.At(ctx, "k7")
+	o.must(err)
+	if stored.Remarked != 7 {
+		t.Errorf("the last remark is %d, want the overlay's 7", stored.Remarked)
+	}
+	if got := stored.Peek(tracking.Address{Integration: "crm"}).Holds[barn.Name]; got.Value != barn.Value {
+		t.Errorf("the wedding says that the system has %q, want %q", got.Value, barn.Value)
+	}
+}

@@ -1,0 +1,34 @@
+package weddings
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/privacy"
+)
+
+// IDs returns the IDs of the wedding that a caller means by id, beginning with id. A couple's ID that is also another
+// wedding's is in its explicit form. It reads all stored weddings, so that it also finds the IDs of a wedding whose linking or
+// erasure was interrupted.
+func (c *Client) IDs(ctx context.Context, id string) ([]string, error) {
+	ids, _, err := privacy.New(c.s).RelatedIDs(ctx, id)
+	return ids, err
+}
+
+// Subjects returns the data subjects for a wedding's ID or, if person is set, for an address. country applies to a
+// number without a country code. It reads all stored weddings, and returns an *event.FieldError for an invalid or ambiguous subject.
+// The subjects of an agency's Client are limited to that agency.
+func (c *Client) Subjects(ctx context.Context, id, person, country string) ([]*event.DataSubject, error) {
+	who, err := c.Subject(ctx, id, person, country)
+	return who.All, err
+}
+
+// Subject returns the result of [Client.Subjects] with the weddings that may mention it, for one erasure or export.
+func (c *Client) Subject(ctx context.Context, id, person, country string) (*privacy.Subject, error) {
+	return privacy.New(c.s).Subject(ctx, c.agency, id, person, country)
+}
+
+// Tombstones returns the recent erasures.
+func (c *Client) Tombstones(ctx context.Context) (privacy.Tombstones, error) {
+	return privacy.New(c.s).Tombstones(ctx)
+}

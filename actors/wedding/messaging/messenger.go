@@ -1,0 +1,30 @@
+package messaging
+
+import (
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/reach"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+)
+
+// Messenger creates the messages that bring people and systems up to date, writes their content, and notes their results. All
+// fields are required.
+type Messenger struct {
+	Queue    Queue
+	Recent   *RecentChanges
+	Sequence *int // the wedding's, for iCalendar
+
+	Upgrading func() bool // whether a node of an earlier release is running
+
+	Snapshot   *brief.Snapshot
+	Facts      facts.Set
+	Team       team.Team
+	Recipients *tracking.Recipients
+	Tracker    *tracking.Tracker
+	Filter     *reach.Filter
+	People     *answers.People
+	Book       *answers.Book
+	Table      *Table
+}

@@ -1,0 +1,135 @@
+package messaging
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
+	"github.com/wedsync/wedsync/actors/wedding/reach"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+)
+
+// The states that only a [MirroredState] has.
+const (
+	stateUnconfirmed tracking.State = "unconfirmed" // NotNotified, StatePending or Delivered
+	stateRemoved     tracking.State = "removed"
+)
+
+// MirroredState is the part of a participant's row that a product mirrors in its own database. It leaves out the progress of
+// deliveries, which changes several times with every message.
+type MirroredState struct {
+	Person   string         `json:"person"` // see Participant.PersonKey
+	State    tracking.State `json:"state"`
+	Reason   string         `json:"reason,omitempty"`
+	Need     brief.Need     `json:"need"`
+	Unread   int            `json:"unread,omitempty"`
+	Answered int64          `json:"answered,omitempty"` // when the person gave the answer that counts, in Unix microseconds
+}
+
+// MirroredChange is the content of a notice of the kind NoticeStanding.
+type MirroredChange struct {
+	Standing
+	Participant string         `json:"participant"`
+	Previous    tracking.State `json:"previous,omitempty"`
+	// Sequence rises with each change. It follows the clock, so that it also rises after a deletion or a restore.
+	Sequence int64 `json:"sequence"`
+}
+
+// Mirror is what a wedding has reported about its participants.
+type Mirror struct {
+	Standings map[string]MirroredState `json:"standings,omitempty"` // by the participant's ID
+	Scope     string                   `json:"scope"`               // see Wedding.mirrorScope
+	Sequence  int64                    `json:"sequence"`
+}
+
+// ReportStates adds a notice for each participant whose mirrored state differs from the one last reported. If there is no room for
+// more notices, a later call continues.
+//
+// restored is the time of a restore that awaits review, or zero. The product may then know more than the wedding, so only removals and
+// later answers are reported.
+func (ms *Messenger) ReportStates(dir reach.Directory, m *Mirror, scope string, restored, now time.Time) {
+	if scope != m.Scope {
+		m.Scope = scope
+		for id := range m.Standings {
+			m.doubt(id)
+		}
+	}
+	current, answerOf := ms.mirroredStates(dir, m)
+	for _, id := range slices.Sorted(maps.Keys(current)) {
+		certain := restored.IsZero() || current[id].State == stateRemoved || max(current[id].Answered, m.Standings[id].Answered) > restored.UnixMicro()
+		changed := current[id] != m.Standings[id] && !ms.awaitsUpgrade(m.Standings[id], current[id])
+		if certain && changed && !ms.Queue.Crowded() {
+			ms.reportState(m, id, current[id], answerOf[id], now)
+		}
+	}
+}
+
+// awaitsUpgrade reports whether a state only renames a cancellation that has been reported. A node of an earlier release would report
+// the old name again.
+func (ms *Messenger) awaitsUpgrade(reported, s MirroredState) bool {
+	known := reported.Person == s.Person && reported.Need == s.Need
+	renamed := s.Reason == string(tracking.BookingCancelled) && reported.Reason != s.Reason
+	return known && renamed && ms.Upgrading()
+}
+
+// mirroredStates returns the mirrored state and the answer of each participant who is active or was last reported as active, by ID.
+func (ms *Messenger) mirroredStates(dir reach.Directory, m *Mirror) (map[string]MirroredState, map[string]*answers.Answer) {
+	states, answerOf := map[string]MirroredState{}, map[string]*answers.Answer{}
+	for id, reported := range m.Standings {
+		states[id] = MirroredState{Person: reported.Person, State: stateRemoved, Need: brief.NeedRemoved}
+	}
+	index := ms.Table.rowIndex()
+	for _, p := range ms.Team.Active() {
+		row := ms.Table.participantRow(dir, p, dir.Methods(p), index)
+		s := MirroredState{Person: row.Person, State: row.State, Reason: row.Reason, Need: ms.Snapshot.Brief(row.Person).Need, Unread: row.Unread}
+		if row.Cancellation != nil {
+			row.State = tracking.BookingCancelled
+		}
+		switch row.State {
+		case tracking.BookingCancelled: // products store a fixed set of states
+			s.State, s.Reason = tracking.Declined, string(tracking.BookingCancelled)
+		case tracking.NotNotified, tracking.StatePending, tracking.Delivered:
+			s.State, s.Reason = stateUnconfirmed, ""
+		case tracking.StateConfirmed:
+			answerOf[p.ID] = row.Answer
+		case tracking.Declined:
+			answerOf[p.ID] = row.Decline
+		case tracking.Unreachable, tracking.Failed:
+		}
+		if a := answerOf[p.ID]; a != nil {
+			s.Answered = a.At.UnixMicro()
+		}
+		states[p.ID] = s
+	}
+	return states, answerOf
+}
+
+func (ms *Messenger) reportState(m *Mirror, id string, s MirroredState, answer *answers.Answer, now time.Time) {
+	m.Sequence = max(m.Sequence+1, now.UnixMicro())
+	change := &MirroredChange{Standing: s, Participant: id, Previous: m.Standings[id].State, Sequence: m.Sequence}
+	ms.Queue.Add(Notice{Kind: NoticeStanding, Person: s.Person, Answer: answer, Standing: change, At: now})
+	collect.Put(&m.Standings, id, s)
+	if s.State == stateRemoved {
+		delete(m.Standings, id)
+	}
+}
+
+// Recover adopts the scope that follows a restore. The states are reported again, except for answers: the product has those or newer ones.
+func (m *Mirror) Recover(scope string) {
+	m.Scope = scope
+	for id, s := range m.Standings {
+		if s.Answered == 0 {
+			m.doubt(id)
+		}
+	}
+}
+
+// doubt makes the wedding report a participant's mirrored state again. No current mirrored state has an empty Need.
+func (m *Mirror) doubt(id string) {
+	s := m.Standings[id]
+	s.Need = ""
+	m.Standings[id] = s
+}

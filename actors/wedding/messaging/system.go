@@ -1,0 +1,224 @@
+package messaging
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/reach"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+)
+
+// Unlike a person, a system needs the usual events, and knows only what they state.
+
+// scope says which differences an update may close.
+type scope int
+
+const (
+	onlyImplied scope = iota // those that follow from what the recipient has been sent
+	anyNew                   // those that no delivery has tried to close
+	everything               // all facts, whatever the recipient has
+)
+
+// updateSystems adds the notices that bring one person's systems up to date. It reports whether they must be compared again once a
+// change has settled.
+func (ms *Messenger) updateSystems(roles []*team.Participant, systems []tracking.Method, now time.Time) (again bool) {
+	unsettled := now.Before(ms.Recent.settledAt()) && roles[0].Joined.Before(ms.Snapshot.Changed)
+	waits := unsettled && !ms.overdue(roles, systems, now)
+	if waits && ms.Snapshot.Itemized() { // the schedule is implied, but may be about to be routed
+		return true
+	}
+	for _, m := range systems {
+		how := ms.scopeOf(roles, m)
+		switch {
+		case ms.Queue.Crowded():
+		case !waits:
+			ms.updateSystem(roles, m, how, now)
+		case !m.Calendar:
+			ms.updateSystem(roles, m, onlyImplied, now)
+		}
+		again = again || waits && how == anyNew
+	}
+	return again || waits && ms.Filter.Keeps(roles...)
+}
+
+// lackNothing reports whether a person has systems, and every fact has been routed to each. One that keeps a record is always
+// compared in full.
+func (ms *Messenger) lackNothing(roles []*team.Participant, systems []tracking.Method) bool {
+	return len(systems) > 0 && !slices.ContainsFunc(systems, func(m tracking.Method) bool {
+		return m.Destination != "" || len(ms.differences(roles, ms.Recipients.RecipientAt(roles, m), ms.scopeOf(roles, m))) > 0
+	})
+}
+
+// systemLags reports whether an update is due at a system.
+func (ms *Messenger) systemLags(r *tracking.Recipient) bool {
+	p, how := ms.Team.ParticipantOf(r.Owner), onlyImplied
+	if p == nil {
+		return false
+	}
+	drifted := func(name string) bool { return ms.Tracker.Drifted(r, name) }
+	if ms.Filter.Keeps(p) {
+		how = anyNew
+	} else if !slices.ContainsFunc([]string{facts.Start, facts.End, facts.SetupTime, facts.Room, facts.Address, facts.Schedule}, drifted) {
+		// the usual case
+		return false
+	}
+	return len(ms.differences([]*team.Participant{p}, r, how)) > 0
+}
+
+// differences returns the facts that an update to a system must have.
+func (ms *Messenger) differences(roles []*team.Participant, r *tracking.Recipient, how scope) (names []string) {
+	// A linked record exists although nothing was sent to it, so it needs the mark. So may one at a new URL.
+	mayExist := how == everything && ms.Snapshot.Records[r.Integration] != "" || r.Record.Marked && !r.Dismissed
+	needsMark := mayExist && ms.Facts.Value(facts.Status) == facts.Cancelled
+	told := tracking.WasSent(r) || needsMark
+	if how == anyNew && (r.Dismissed || ms.keepsOldMark(r)) {
+		how = everything
+	}
+	for _, name := range ms.Facts.DeclaredNames() {
+		known := tracking.NewestValue([]*tracking.Recipient{r}, name).Value
+		if r.Dismissed && known == "" && ms.Facts[name].Current().Value == "" { // it may remember a value that was cleared
+			known = ms.Facts.Previous(name).Value
+		}
+		state, reason := ms.Tracker.FactState(nil, []*tracking.Recipient{r}, name)
+		_, owed := r.Owed[name]
+		inRecord := r.Record.Destination != "" && known != "" // it takes the fact's usual event, if not every other
+		neverSent := state == tracking.NotNotified && (reason == "" || reason == event.ReasonUnsupported && inRecord)
+		uncorrected := owed && len(r.Pending) == 0 && state == tracking.StatePending
+		lacking := neverSent || uncorrected
+		switch {
+		case !ms.Snapshot.Concerns(roles, name, known):
+		case !told && (name == facts.Status || facts.IsBooking(name)): // there is nothing to call off
+		case name == facts.Status && how != everything && !ms.Snapshot.Telling && !r.Dismissed: // release 1.7 may have withheld it
+		case how == everything, lacking && ms.inScope(how, r, name):
+			if ms.Filter.Passes(roles, r.Address, name, known) {
+				names = append(names, name)
+			}
+		}
+	}
+	if !told && !slices.Contains(names, ms.Facts.StartFact()) && !slices.Contains(names, facts.Place) {
+		return nil // it is too early to introduce the wedding
+	}
+	return names
+}
+
+// updateSystem adds the notices that bring one system up to date, and reports whether there are any.
+func (ms *Messenger) updateSystem(roles []*team.Participant, m tracking.Method, how scope, now time.Time) bool {
+	stored := &ms.Recipients.Peek(m.Address).Record
+	stored.Destination = cmp.Or(stored.Destination, m.Destination) // release 1.6 has not stored it
+	found, moved := ms.Recipients.RecipientAt(roles, m), stored.HasMoved(m.Destination)
+	returned := found.Dismissed && how != onlyImplied
+	names := ms.differences(roles, found, how)
+	if len(names) == 0 {
+		return false
+	}
+	text, _ := event.Encode(ms.Tracker.ContentOf(found, names).Facts)                // facts cannot fail
+	if how != everything && !returned && found.Updated == facts.Hash(string(text)) { // sending the same again would change nothing
+		return false
+	}
+	r := ms.Recipients.Ensure(m.Address)
+	if !ms.Recipients.Tracks(r) {
+		return false // it would be sent again and again
+	}
+	*r = *found
+	r.Dismissed = r.Dismissed && !returned
+	if how == everything {
+		ms.system(r).OverruleEdits()
+	}
+	r.Updated, r.Contact = facts.Hash(string(text)), tracking.Fingerprint(&m)
+	occasion := event.Difference
+	if returned || !tracking.WasSent(r) {
+		occasion = event.Introduction
+	}
+	hasOnlyBooking := r.Holds[facts.Couple].Value+r.Holds[ms.Facts.StartFact()].Value == "" && slices.Contains(names, ms.Facts.StartFact())
+	needsName := (occasion == event.Introduction || hasOnlyBooking) && ms.Facts.Value(facts.Couple) != ""
+	if needsName && ms.Filter.Passes(roles, r.Address, facts.Couple, "") {
+		names = append(names, facts.Couple)
+	}
+	for _, a := range ms.Snapshot.AnnounceCurrent(names, tracking.ValuesOf(r)) {
+		again := ms.Snapshot.AnnounceCurrent(ms.Facts.WithContext(a), tracking.ValuesOf(r)) // a repeated start can make it a change of the date
+		r.Expect(ms.notifyUpdate(r, roles[0].PersonKey(), occasion, ms.Facts.WithContext(again[len(again)-1]), now))
+		if n := ms.Queue.newest(); moved { // all the system's weddings are due together, and none has changed
+			n.Update.Bulk, n.News = true, nil
+		}
+	}
+	return true
+}
+
+// scopeOf returns the differences that are closed at one of a person's methods without the planner's request.
+func (ms *Messenger) scopeOf(roles []*team.Participant, m tracking.Method) scope {
+	if m.Calendar || ms.Filter.Keeps(roles...) {
+		return anyNew
+	}
+	return onlyImplied
+}
+
+// inScope reports whether an update includes a fact that its recipient lacks.
+func (ms *Messenger) inScope(how scope, r *tracking.Recipient, name string) bool {
+	return how == anyNew || ms.Tracker.Drifted(r, name) || ms.Facts[name].Unrouted
+}
+
+// correctCalendars updates the calendars that have an entry for a past wedding. If the wedding was moved into the past, its
+// entry would otherwise stay on a future date.
+func (ms *Messenger) correctCalendars(dir reach.Directory, now time.Time) {
+	for _, p := range ms.Team.FirstRoles() {
+		if !ms.Filter.HasCalendar(p) {
+			continue
+		}
+		roles := ms.Team.ParticipantsOf(p.PersonKey())
+		for _, m := range reach.MethodsOf(dir, roles) {
+			if m.Calendar && tracking.WasSent(ms.Recipients.Peek(m.Address)) {
+				ms.updateSystem(roles, m, anyNew, now)
+			}
+		}
+	}
+}
+
+// askSystem sends all facts to the system with the given row. It returns ErrNotFound or ErrUnreachable.
+func (ms *Messenger) askSystem(dir Directory, id string, now time.Time) error {
+	roles, m, ok := ms.systemRow(dir, id)
+	switch {
+	case !ok:
+		return facts.ErrNotFound
+	case !ms.Snapshot.HasPolicy || !ms.updateSystem(roles, m, everything, now):
+		return ErrUnreachable
+	}
+	ms.acceptOmissions(ms.Recipients.Peek(m.Address))
+	return nil
+}
+
+// systemRow returns the method of the system with a row, and the roles of its owner.
+func (ms *Messenger) systemRow(dir Directory, id string) (roles []*team.Participant, m tracking.Method, ok bool) {
+	for _, row := range ms.Table.Rows(dir) {
+		if row.ID != id || row.Kind != tracking.KindSystem {
+			continue
+		}
+		roles = ms.Filter.RolesAt(ms.Recipients.Peek(row.Methods[0].Address))
+		if p := ms.Team.ParticipantByID(row.Participant); p != nil {
+			roles = ms.Team.ParticipantsOf(p.PersonKey())
+		}
+		return roles, row.Methods[0], true
+	}
+	return nil, m, false
+}
+
+// overdue reports whether some systems must be brought up to date although the wedding is still changing. That is so if one
+// change is due, and they lack anything other than the later ones, whose events may still be on their way.
+func (ms *Messenger) overdue(roles []*team.Participant, systems []tracking.Method, now time.Time) bool {
+	due := func(c *UnsettledChange) bool { return !c.Due.After(now) }
+	if !slices.ContainsFunc(*ms.Recent.List, due) {
+		return false
+	}
+	for _, m := range systems {
+		r := ms.Recipients.RecipientAt(roles, m)
+		for _, name := range ms.differences(roles, r, ms.scopeOf(roles, m)) {
+			if missed := ms.Recent.missedChanges(r, name); len(missed) == 0 || slices.ContainsFunc(missed, due) {
+				return true
+			}
+		}
+	}
+	return false
+}

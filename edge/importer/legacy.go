@@ -1,0 +1,16 @@
+package importer
+
+import (
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/internal/resource"
+)
+
+// lacksFirstContact reports whether a participant was entered by name but never got a contact, although p has an
+// address. An interrupted import of an earlier release could cause that, and left no note.
+func (im *importer) lacksFirstContact(w *wedding.Wedding, p resource.Participant) bool {
+	if p.Email+p.Mobile == "" || im.Contacts.EverStored(p.Owner) {
+		return false
+	}
+	stored, entered := w.ParticipantOf(p.Owner), im.Recognize(p, nil)
+	return stored != nil && entered.SamePerson(&p) && len(im.Weddings.Directory().Methods(w, stored)) == 0
+}

@@ -1,0 +1,198 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/internal/resource"
+)
+
+// supplierCell, followed by an owner, names a supplier's checksum.
+const supplierCell = "supplier "
+
+// joining takes the place of a supplier's checksum until both the participant and the contact are stored.
+const joining = "joining"
+
+// team is a wedding's suppliers while those of a row are compared with them.
+type team struct {
+	wedding *wedding.Wedding
+	present []resource.Participant
+	byName  []resource.Participant // in this wedding, a name is enough to recognize a supplier
+	listed  map[string]bool        // the IDs and the keys of the checksums of those in the row
+}
+
+func supplierKey(owner wedding.Owner, role string) string {
+	return supplierCell + owner.String() + " " + checksum(wedding.Fold(role))
+}
+
+// compareSuppliers finds the suppliers whose cells have changed since the last import.
+func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wedding.Wedding) {
+	if len(r.suppliers) == 0 && (!im.export || !im.planner) {
+		return
+	}
+	if !im.planner {
+		r.doubt("its suppliers are left out, because the API key does not have access to all owners")
+		return
+	}
+	r.begun = maps.Collect(maps.All(w.Imported))
+	t := &team{wedding: w, listed: map[string]bool{}}
+	for _, p := range w.Active() {
+		t.present, t.byName = append(t.present, im.ParticipantView(ctx, w, p)), append(t.byName, resource.Participant{Name: p.Name, Role: p.OwnRole(), Owner: p.Owner})
+	}
+	for _, s := range r.suppliers {
+		im.compareSupplier(r, t, s)
+	}
+	for _, p := range w.Active() {
+		switch key := supplierKey(p.Owner, p.OwnRole()); {
+		case t.listed[key] || t.listed[p.ID]:
+		case im.export && p.Name != "":
+			im.askAboutMissing(r, p, key)
+		case r.imported[key] != "":
+			r.doubt("%s is no longer in the file, but stays until you remove or replace them on the wedding's page", p.Name)
+		}
+	}
+}
+
+// askAboutMissing asks whether to remove a supplier whose row an export lacks. key names the supplier's checksum.
+func (im *importer) askAboutMissing(r *ImportedRow, p *wedding.Participant, key string) {
+	answer := im.ask(r, ImportQuestion{
+		ID: r.questionID("missing." + p.ID), Text: fmt.Sprintf("Line %d: %s works on this wedding, but is not in the file. Remove them?", r.Line, p.Name),
+		Choices: []ImportChoice{{"wedsync", "No, keep them"}, {"file", "Yes, remove them and tell them"}},
+		Later:   fmt.Sprintf("%s stays at the wedding in line %d, although the file does not have them", p.Name, r.Line),
+	})
+	if answer == "file" {
+		r.leaves, r.Changes = append(r.leaves, p.ID), append(r.Changes, ImportChange{Field: "supplier", Old: describeWedding(p.Name, p.Role, "")})
+		delete(r.imported, key)
+	}
+}
+
+// recognizeSupplier returns the participant that a row's supplier would be.
+func (im *importer) recognizeSupplier(r *ImportedRow, t *team, s weddings.Supplier) resource.Participant {
+	p := resource.Participant{Name: s.Name, Role: s.Role, Email: s.Email, Phone: s.Phone}
+	if _, err := address.ParsePhone(s.Phone, im.Settings().Country); err == nil && s.Email == "" {
+		p.Mobile = s.Phone
+	}
+	p = im.Recognize(p, slices.Concat(t.present, t.byName, im.known.candidates(p, im.Settings().Country)))
+	if !im.Reaches(event.AddressPhone) { // it stays the number to call
+		p.Mobile = ""
+	}
+	if p.Email != "" && !im.Reaches(event.AddressEmail) {
+		p.Email = ""
+		if !s.Cancelled {
+			r.doubt("%s is added without the address %s, because there is no mail account yet; import the file again once there is one", s.Name, s.Email)
+		}
+	}
+	return p
+}
+
+func (im *importer) compareSupplier(r *ImportedRow, t *team, s weddings.Supplier) {
+	p := im.recognizeSupplier(r, t, s)
+	key, sum := supplierKey(p.Owner, s.Role), checksum(fmt.Sprint(p.Name, p.Email, p.Mobile, p.Phone, s.Cancelled))
+	at := slices.IndexFunc(t.present, func(other resource.Participant) bool {
+		return other.SamePerson(&p) && (other.Role == p.Role || wedding.SameRole(other.Role, p.Role))
+	})
+	if at < 0 {
+		at = slices.IndexFunc(t.present, func(other resource.Participant) bool { return other.SamePerson(&p) && !t.listed[other.ID] })
+	}
+	c, last := ImportChange{Field: "supplier", New: describeWedding(p.Name, p.Role, p.Email)}, r.imported[key]
+	r.imported[key], t.listed[key], p.ID = sum, true, p.FreeID(t.present)
+	was := resource.Participant{}
+	if at >= 0 {
+		was = t.present[at]
+		p.ID, p.Phone, t.listed[was.ID] = was.ID, cmp.Or(p.Phone, was.Phone), true
+		c.Old = describeWedding(was.Name, was.Role, was.Email)
+	}
+	readdressed := at >= 0 && p.Email != "" && !address.Same(was.Email, p.Email)
+	unfinished := last == joining || at >= 0 && im.lacksFirstContact(t.wedding, p)
+	samePhone := was.Phone == p.Phone || address.Same(was.Mobile, p.Phone)
+	sameDetails := was.Name == p.Name && samePhone
+	edited := im.export && at >= 0 && (readdressed || !samePhone || was.Role != p.Role || cmp.Or(was.Name, was.Email) != p.Name)
+	upToDate := !readdressed && !edited && (last == "" || sameDetails)
+	if at >= 0 && !samePhone {
+		c.Old, c.New = describeWedding(c.Old, "", was.Phone), describeWedding(c.New, "", p.Phone)
+	}
+	if lacks := s.Email == "" && was.Email != "" || s.Phone == "" && was.Phone != ""; im.export && lacks {
+		r.note("an empty cell does not remove the email or the phone of %s; do that on the Suppliers page", p.Name)
+	}
+	switch {
+	case last == sum && edited && !im.prefersFile(r, p.ID, "the details of "+p.Name, c, "the details of "+p.Name+" stay as they are"):
+		r.Kept = append(r.Kept, c)
+	case last == sum && !edited && (s.Cancelled || !unfinished) && (at >= 0 || !im.asksToReturn(r, p, s)):
+	case s.Cancelled && at >= 0:
+		r.leaves, r.Changes = append(r.leaves, p.ID), append(r.Changes, ImportChange{Field: c.Field, Old: c.Old})
+	case s.Cancelled:
+		r.notes = append(r.notes, fmt.Sprintf("%s is not booked for the wedding in line %d, and is not added", s.Name, r.Line))
+	case at < 0 && r.Status == wedding.Postponed && !im.export: // the supplier was booked for the old date
+		r.note("%s is not added, because the file says that the wedding is postponed; import it again once it has the new date", s.Name)
+		delete(r.imported, key)
+	case at >= 0 && upToDate && !unfinished:
+	case readdressed && im.Answers[r.questionID(p.ID)] == answerLater:
+		r.imported[key] = last
+	case readdressed && last != sum && was.Email != "" && !im.prefersFile(r, p.ID, "the address of "+p.Name+" for all weddings", c, ""):
+		r.Kept = append(r.Kept, c)
+	default:
+		im.checkNames(r, p)
+		r.joins, r.Changes, t.present, t.listed[p.ID] = append(r.joins, p), append(r.Changes, c), append(t.present, p), true
+		r.begun[key] = joining
+		im.countIntroduction(r, &p, s)
+		if t.wedding.Version > 0 && t.wedding.Start().IsZero() && r.Start == "" && at < 0 {
+			r.note("%s is added to a wedding that has no date", s.Name)
+		}
+	}
+}
+
+// checkNames makes a name or a role that the API refuses a mistake of its row, so that the import stops before it has begun.
+func (im *importer) checkNames(r *ImportedRow, p resource.Participant) {
+	if err := im.SanitizeNames(&p.Name, &p.Role); err != nil {
+		r.mistake = fmt.Sprintf("the supplier %.40q: %v", p.Name, err)
+	} else if n := utf8.RuneCountInString(p.Name); n > fact.MaxChars {
+		r.mistake = fmt.Sprintf("the supplier %.40q has a name of %d characters; shorten it to %d", p.Name, n, fact.MaxChars)
+	}
+}
+
+// asksToReturn asks whether a supplier in an export, who has since been removed, is to be added again.
+func (im *importer) asksToReturn(r *ImportedRow, p resource.Participant, s weddings.Supplier) bool {
+	return im.export && !s.Cancelled && im.ask(r, ImportQuestion{
+		ID: r.questionID("again." + p.ID), Text: fmt.Sprintf("Line %d: %s was removed from this wedding. Add them again?", r.Line, p.Name),
+		Choices: []ImportChoice{{"wedsync", "No"}, {"file", "Yes, and send the details"}},
+		Later:   fmt.Sprintf("%s is not added again in line %d", p.Name, r.Line),
+	}) == "file"
+}
+
+// countIntroduction counts the message to a supplier who joins, or says that the supplier has no address.
+func (im *importer) countIntroduction(r *ImportedRow, p *resource.Participant, s weddings.Supplier) {
+	if r.Status == wedding.Cancelled {
+		r.note("%s is added, but is not notified, because the wedding is cancelled", s.Name)
+		return
+	}
+	if p.Email+p.Mobile != "" || im.known.reachable[wedding.Owner(p.Owner).String()] {
+		r.Deliveries++
+	} else if s.Email == "" {
+		r.doubt("%s has no address, and cannot be told anything until you add one", s.Name)
+	}
+}
+
+// join stores a supplier. A value that is refused is left out, unless the import stops at mistakes.
+func (im *importer) join(ctx context.Context, r *ImportedRow, p resource.Participant) error {
+	optional := map[string]*string{"email": &p.Email, "mobile": &p.Mobile, "phone": &p.Phone}
+	for {
+		err := im.PutParticipant(ctx, r.ID, p, im.Step != stepStore)
+		wrong, ok := errors.AsType[*event.FieldError](err)
+		if !ok || optional[wrong.Field] == nil || !im.skipsMistakes() {
+			return err
+		}
+		r.refusals = append(r.refusals, fmt.Sprintf("line %d: the %s of %s is left out: %s", r.Line, wrong.Field, p.Name, wrong.Reason))
+		*optional[wrong.Field] = ""
+		delete(optional, wrong.Field)
+	}
+}

@@ -1,0 +1,42 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/internal/weddingid"
+)
+
+// resolveKey returns the ID that leads to the wedding with a key, and to no other. An event that has not been routed yet may give a
+// number to a couple, and patient says whether to wait for such events.
+func (env Env) resolveKey(ctx context.Context, key, couple string, patient bool) (string, error) {
+	found, _, err := env.ReadWedding(ctx, key)
+	if errors.Is(err, wedding.ErrNotFound) && patient && env.Weddings != nil && event.ParseWeddingName(key).IsNumber() {
+		if err := env.Weddings.AwaitEarlierEdits(ctx, wedding.New(key)); err != nil {
+			return "", err
+		}
+		found, _, err = env.ReadWedding(ctx, key)
+	}
+	switch {
+	case errors.Is(err, wedding.ErrNotFound):
+		return key, nil
+	case err != nil:
+		return "", err
+	}
+	return weddingid.OfWedding(key, couple, found), nil
+}
+
+// coupleNames returns the couple's names in the product's row, or "" if they are unknown or an update changes them.
+func (m *mirror) coupleNames() string {
+	switch n := m.combineOne(setWedding); {
+	case n == nil:
+		return ""
+	case len(n.unchanged) > 0:
+		return resource.PlainValue(n.unchanged[wedding.FactCouple])
+	default:
+		return resource.PlainValue(n.fields[wedding.FactCouple])
+	}
+}
