@@ -9,8 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/queue/submit"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -128,7 +129,7 @@ func TestReplayNeedsAMapping(t *testing.T) {
 	s.answers(always(http.StatusOK))
 	refused := func(after string) {
 		t.Helper()
-		if _, err := n.Replay(t.Context(), seq); !errors.Is(err, actors.ErrPassedOver) || !strings.Contains(err.Error(), actors.ReasonNoMapping) {
+		if _, err := n.Replay(t.Context(), seq); !errors.Is(err, submit.ErrPassedOver) || !strings.Contains(err.Error(), routing.ReasonNoMapping) {
 			t.Fatalf("replay after %s: %v", after, err)
 		}
 	}
@@ -156,7 +157,7 @@ func TestReplayToARemovedRecipientIsRefused(t *testing.T) {
 	n.tell("a", 0)
 	seq := n.letters(1)[0].Seq
 	n.rules("wa", event.Target{Recipients: []string{studio}})
-	if _, err := n.Replay(t.Context(), seq); !errors.Is(err, actors.ErrPassedOver) {
+	if _, err := n.Replay(t.Context(), seq); !errors.Is(err, submit.ErrPassedOver) {
 		t.Errorf("replay: %v", err)
 	}
 }
@@ -176,7 +177,7 @@ func TestReplayOfAnExpiredEvent(t *testing.T) {
 		}
 	}
 	letters := n.letters(2)
-	if _, err := n.Replay(t.Context(), letters[0].Seq); !errors.Is(err, actors.ErrPassedOver) {
+	if _, err := n.Replay(t.Context(), letters[0].Seq); !errors.Is(err, submit.ErrPassedOver) {
 		t.Errorf("replay from another supplier's channel: %v", err)
 	}
 	if _, err := n.Replay(t.Context(), letters[1].Seq); err != nil {
@@ -204,7 +205,7 @@ func TestDigestChecksEachEvent(t *testing.T) {
 	for _, r := range n.results(4) {
 		ends[r.EventID] = r.Result.Reason
 	}
-	if ends["c-3"] != actors.ReasonNoMapping || ends["b-1"] != event.ReasonDigested {
+	if ends["c-3"] != routing.ReasonNoMapping || ends["b-1"] != event.ReasonDigested {
 		t.Errorf("the reasons are %v", ends)
 	}
 	n.rules("wa", event.Target{Recipients: []string{couple}, Types: []string{"a"}})
@@ -227,7 +228,7 @@ func TestDigestWithoutAMappingIsDeadLettered(t *testing.T) {
 	n.removeMapping("wa")
 	clock.set(t, "2027-06-13T12:00:01+02:00")
 	letter := n.letters(1)[0]
-	if letter.Letter.Reason != actors.ReasonNoMapping || len(sim.Received()) > 0 {
+	if letter.Letter.Reason != routing.ReasonNoMapping || len(sim.Received()) > 0 {
 		t.Fatalf("the reason is %s, after %d messages", letter.Letter.Reason, len(sim.Received()))
 	}
 	n.rules("wa", event.Target{Recipients: []string{couple}})

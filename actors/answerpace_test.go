@@ -6,20 +6,22 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // wavering returns a node on which the florist has answered 12 times, and the planner has five notices.
 func wavering(t *testing.T) (c *chasing, token string) {
 	t.Helper()
-	c = newChasing(t, wedding.Reminders{})
+	c = newChasing(t, messaging.Reminders{})
 	c.change("c1", "15:00")
 	_, token = c.mailed(1)
 	for i := range 12 {
-		c.answer(token, wedding.Answer{Declined: i%2 == 1, Comment: fmt.Sprint("thought ", i), Via: []string{"link", "portal", "whatsapp", "slack", "calendar"}[i%5]})
+		c.answer(token, answers.Answer{Declined: i%2 == 1, Comment: fmt.Sprint("thought ", i), Via: []string{"link", "portal", "whatsapp", "slack", "calendar"}[i%5]})
 	}
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Declined && r.Answer.Comment == "thought 11" })
-	c.notices(wedding.PaceBurst)
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Declined && r.Answer.Comment == "thought 11" })
+	c.notices(answers.PaceBurst)
 	return c, token
 }
 
@@ -46,7 +48,7 @@ func TestManyAnswersReachThePlannerAsTheLastOne(t *testing.T) {
 func TestThePlannersCallIsNotPaced(t *testing.T) {
 	t.Parallel()
 	c, token := wavering(t)
-	c.answer(token, wedding.Answer{Comment: "she comes", Via: "phone"})
+	c.answer(token, answers.Answer{Comment: "she comes", Via: "phone"})
 	c.notices(6)
 	c.advance(time.Minute)
 	if last := c.notices(6); last.Via != "phone" {
@@ -57,9 +59,9 @@ func TestThePlannersCallIsNotPaced(t *testing.T) {
 func TestAWaitingConfirmationDoesNotVouchForNewValues(t *testing.T) {
 	t.Parallel()
 	c, token := wavering(t)
-	c.answer(token, wedding.Answer{Via: "link"})
+	c.answer(token, answers.Answer{Via: "link"})
 	c.change("c1", "17:00")
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Delivered })
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	c.advance(time.Minute)
-	c.notices(wedding.PaceBurst)
+	c.notices(answers.PaceBurst)
 }

@@ -8,8 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
+	"github.com/wedsync/wedsync/actors/queue/submit"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -23,7 +25,7 @@ func TestBackfill(t *testing.T) {
 	n.publish("crm", "b", 0, 2)
 	n.publish("other", "a", 0, 1)
 	s.wait(t, 312)
-	whole := func(b actors.Backfill) (sent int, counts []actors.BackfillCount) {
+	whole := func(b resend.Backfill) (sent int, counts []resend.BackfillCount) {
 		for {
 			part, err := n.Backfill(t.Context(), "crm", b)
 			if err != nil {
@@ -35,9 +37,9 @@ func TestBackfill(t *testing.T) {
 			}
 		}
 	}
-	b := actors.Backfill{Run: "r1", Since: time.Now().Add(-time.Hour), Until: time.Now().Add(time.Second), DryRun: true}
+	b := resend.Backfill{Run: "r1", Since: time.Now().Add(-time.Hour), Until: time.Now().Add(time.Second), DryRun: true}
 	sent, counts := whole(b)
-	want := []actors.BackfillCount{
+	want := []resend.BackfillCount{
 		{Channel: "supplier:dashboard:crm:a", Type: "timeline.updated", Events: 300},
 		{Channel: "supplier:dashboard:crm:a", Type: "timeline.updated", Events: 10},
 		{Channel: "supplier:dashboard:crm:b", Type: "timeline.updated", Events: 2},
@@ -68,7 +70,7 @@ func TestBackfill(t *testing.T) {
 			t.Errorf("lane %s came in another order: %v", lane, notes)
 		}
 	}
-	if _, err := n.Backfill(t.Context(), "nobody", b); !errors.Is(err, actors.ErrUnknown) {
+	if _, err := n.Backfill(t.Context(), "nobody", b); !errors.Is(err, routing.ErrUnknown) {
 		t.Errorf("to nobody: %v", err)
 	}
 }
@@ -95,15 +97,15 @@ func TestResendSkipsSupersededEvents(t *testing.T) {
 	letter := n.letters(2)[0]
 	s.answers(always(200))
 	until := begin.Add(3 * time.Minute)
-	if part, err := n.Backfill(t.Context(), "crm", actors.Backfill{Run: "r", Since: begin, Until: until}); err != nil || part.Sent != 2 || part.Superseded != 0 {
+	if part, err := n.Backfill(t.Context(), "crm", resend.Backfill{Run: "r", Since: begin, Until: until}); err != nil || part.Sent != 2 || part.Superseded != 0 {
 		t.Errorf("before anything newer: %+v, %v", part, err)
 	}
 	move("third", 4)
 	s.wait(t, 3)
-	if part, err := n.Backfill(t.Context(), "crm", actors.Backfill{Run: "r2", Since: begin, Until: until}); err != nil || part.Sent != 0 || part.Superseded != 2 {
+	if part, err := n.Backfill(t.Context(), "crm", resend.Backfill{Run: "r2", Since: begin, Until: until}); err != nil || part.Sent != 0 || part.Superseded != 2 {
 		t.Errorf("after something newer: %+v, %v", part, err)
 	}
-	if _, err := n.Replay(t.Context(), letter.Seq); !errors.Is(err, actors.ErrSuperseded) {
+	if _, err := n.Replay(t.Context(), letter.Seq); !errors.Is(err, submit.ErrSuperseded) {
 		t.Errorf("replayed all the same: %v", err)
 	}
 	if left := n.letters(1); len(left) != 1 || left[0].Seq == letter.Seq {

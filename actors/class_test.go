@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
 )
 
 // publishAs appends a numbered event about a wedding of its own, which begins in three hours if the class is urgent.
@@ -94,7 +95,7 @@ func TestChangePassesABackfill(t *testing.T) {
 	}
 	n.results(30)
 	resume := stallStudioAt(n, s, 1e6) // a new address would also be sent each wedding
-	if _, err := n.Backfill(t.Context(), "studio", actors.Backfill{Run: "again", Since: since, Until: n.now()}); err != nil {
+	if _, err := n.Backfill(t.Context(), "studio", resend.Backfill{Run: "again", Since: since, Until: n.now()}); err != nil {
 		t.Fatal(err)
 	}
 	n.publishAs(priority.Normal, studioLanes, "summer", 0)

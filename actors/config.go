@@ -15,7 +15,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -35,10 +37,6 @@ type Placement interface {
 	// Subscribe arranges for changed to be called whenever the assignment may have changed. changed must not block.
 	Subscribe(changed func()) (stop func())
 }
-
-// RestartPolicy controls how an actor or job is restarted after a panic. The delay starts at Initial (default 100 ms) and
-// doubles up to Max (30 s). An integration is suspended after more than Budget (5) restarts within Window (1 min).
-type RestartPolicy = job.RestartPolicy
 
 // Config configures a System. Node, Journal, Registry, Caller and Placement are required.
 type Config struct {
@@ -78,8 +76,8 @@ type Config struct {
 	// LinkPrefix, followed by a token, is the URL of the page on which people confirm changes. If it is empty, messages
 	// have no link.
 	LinkPrefix string
-	Reminders  wedding.Reminders // off by default
-	Preflight  wedding.PreflightSchedule
+	Reminders  messaging.Reminders // off by default
+	Preflight  readiness.PreflightSchedule
 
 	MaxInFlight     int // concurrent calls to vendors on this node, each of which needs an open file; default 4,000
 	CallsPerHost    int // concurrent calls to one host; see delivery.Gate
@@ -95,7 +93,7 @@ type Config struct {
 	Breaker        delivery.BreakerConfig // see BreakerConfig for defaults
 	Retry          delivery.RetryPolicy   // see RetryPolicy for defaults
 	Owners         event.OwnerLimits      // see OwnerLimits for defaults
-	Restart        RestartPolicy          // see RestartPolicy for defaults
+	Restart        job.RestartPolicy      // see RestartPolicy for defaults
 
 	// Jobs supervises the background jobs, and [System.Actors] lists all of its jobs. By default, the System has its own.
 	Jobs *job.Supervisor
@@ -154,7 +152,7 @@ func (c *Config) Validate() error {
 			return fmt.Errorf("actors: %s is %v; it must be greater than zero", name, d)
 		}
 	}
-	if err := wedding.CheckOwners(c.FactOwners); err != nil {
+	if err := facts.CheckOwners(c.FactOwners); err != nil {
 		return fmt.Errorf("actors: FactOwners: %w", err)
 	}
 	if err := c.Reminders.WithDefaults().Validate(); err != nil {

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 const earlierLabel = "Earlier note, from before the cancellation: "
@@ -21,7 +23,7 @@ var notesWithoutFacts = map[string]news{
 // holdNote returns a wedding whose florist has been introduced, and has an event waiting for the morning.
 func holdNote(t *testing.T, note news) (c *chasing, id string) {
 	t.Helper()
-	c = newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	c = newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	id = c.bookQuietly(1, event.Target{QuietHours: night})[0]
 	c.advance(2 * time.Hour)
 	c.announce(note)
@@ -118,7 +120,7 @@ func TestNoteWithoutFactsIsNotMarkedIfSheReturns(t *testing.T) {
 			c, id := holdNote(t, note)
 			c.dismissRosa(id)
 			c.advance(time.Minute)
-			c.check(c.Weddings().SetParticipant(t.Context(), id, wedding.Participant{ID: "rosa", Owner: wedding.Owner{"supplierId": "1"}, Notify: new(true)}))
+			c.check(c.Weddings().SetParticipant(t.Context(), id, team.Participant{ID: "rosa", Owner: facts.Owner{"supplierId": "1"}, Notify: new(true)}))
 			c.advance(9 * time.Hour)
 			c.wantMails(2)
 			if text, _ := c.mailed(2); !strings.Contains(text, "Boots") || strings.Contains(text, earlierLabel) || strings.Contains(text, "no longer") {

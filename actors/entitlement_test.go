@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -98,7 +97,7 @@ func TestPendingDeliveriesFollowTheConfiguration(t *testing.T) {
 		sent   int // of three
 		reason string
 	}{
-		"a deleted mapping": {func(n *node) { n.removeMapping("own") }, 0, actors.ReasonNoMapping},
+		"a deleted mapping": {func(n *node) { n.removeMapping("own") }, 0, routing.ReasonNoMapping},
 		"a new owner":       {func(n *node) { n.editIntegration("42", giveTo77) }, 0, event.ReasonOther},
 		"a new owner, and a restart": {func(n *node) {
 			n.editIntegration("42", giveTo77)
@@ -108,7 +107,7 @@ func TestPendingDeliveriesFollowTheConfiguration(t *testing.T) {
 			m := directMapping("own", pattern, "42")
 			m.When = `payload.notes != "a/2"`
 			n.storeMapping(m)
-		}, 2, actors.ReasonNoMapping},
+		}, 2, routing.ReasonNoMapping},
 		"a wider pattern": {func(n *node) { n.storeMapping(directMapping("own", "supplier:**", "42")) }, 3, ""},
 		"a mapping that is deleted and then replaced": {func(n *node) {
 			n.removeMapping("own")

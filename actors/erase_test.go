@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -53,10 +54,10 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 		if routes > 0 || works < 2*each {
 			return status.Shards, false
 		}
-		removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1", Only: true})
+		removed, left, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c1", Only: true})
 		return []any{removed, left, err}, removed.Sum() == 0 && left == want && err == nil
 	})
-	removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1"})
+	removed, left, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c1"})
 	if n := removed.Deliveries; n < want.Deliveries && n >= want.Deliveries-hold {
 		removed.Deliveries = want.Deliveries // the actor skips the deliveries that it has in memory
 	}
@@ -130,7 +131,7 @@ func (n *node) erasesRecords(each int) {
 		}
 	}
 	want := journal.Erased{Events: 1, Records: theirs + 1} // the new event; the deliveries' records and the receipt
-	what := actors.Erase{Wedding: "c1", Records: true, Only: true}
+	what := erasure.Erase{Wedding: "c1", Records: true, Only: true}
 	if _, left, err := n.Erase(n.t.Context(), what); left != want || err != nil {
 		n.t.Fatalf("looked for: %+v, %v; want %+v", left, err, want)
 	}

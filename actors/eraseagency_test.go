@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
@@ -34,7 +35,7 @@ func TestClusterErasureKeepsToItsAgency(t *testing.T) {
 		first.health(agency, func(h event.Health) bool { return h.State == event.Open })
 	}
 	for _, n := range []*node{first, second} {
-		for _, what := range []actors.Erase{{Agency: "iris"}, {Agency: "rose", Person: "ida@flowers.test"}} {
+		for _, what := range []erasure.Erase{{Agency: "iris"}, {Agency: "rose", Person: "ida@flowers.test"}} {
 			if _, _, err := n.Erase(t.Context(), what); err != nil {
 				t.Fatal(err)
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -237,7 +238,7 @@ func ExampleSystem_notifications() {
 	}
 	fmt.Println("told:", sim.Counts().Distinct)
 	p := must(e.system.Preview(ev, "whatsapp"))
-	fmt.Println(p.Mapping, p.Sends, p.Reason == actors.ReasonHeld)
+	fmt.Println(p.Mapping, p.Sends, p.Reason == routing.ReasonHeld)
 	// Output:
 	// told: 2
 	// couple true false

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
@@ -12,34 +12,10 @@ import (
 	"github.com/wedsync/wedsync/actors/pipeline/subscription"
 	"github.com/wedsync/wedsync/actors/planning/mailbox"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
-)
-
-// The arguments and results of the methods in this file.
-type (
-	// Erase selects the data to erase, either a wedding's or a person's.
-	Erase = erasure.Erase
-	// Backfill selects past events to send to an integration again.
-	Backfill = resend.Backfill
-	// BackfillPart is the result of one part of a backfill run.
-	BackfillPart = resend.BackfillPart
-	// BackfillCount is the number of events sent for one channel and event type.
-	BackfillCount = resend.BackfillCount
-	// Progress is the current status of one delivery of an event.
-	Progress = status.Progress
-	// Handler receives an event and the variables that the pattern captured from its channel.
-	Handler = subscription.Handler
-	// RoundTrip is the result of a test of a mailbox.
-	RoundTrip = mailbox.RoundTrip
-)
-
-// Additional outcomes for a pending delivery and for one whose record has expired.
-const (
-	Waiting = status.Waiting
-	Unknown = status.Unknown
 )
 
 // Erase removes a couple's or a person's data from the log: the events that mention them, the pending deliveries
@@ -49,7 +25,7 @@ const (
 //
 // Erase repeats until it finds nothing more, and returns the counts of removed and remaining items. Items remain
 // only if matching events are still being published. After an error or a crash, call it again.
-func (s *System) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
+func (s *System) Erase(ctx context.Context, what erasure.Erase) (removed, left journal.Erased, err error) {
 	return s.eraser.Erase(ctx, what)
 }
 
@@ -111,7 +87,7 @@ func Supersedes(newer, older *event.DeadLetter) bool {
 	if a.Integration != b.Integration || a.Recipient != b.Recipient || len(b.Digest) > 1 {
 		return false
 	}
-	return wedding.Supersedes(&newer.Event, &older.Event)
+	return tracking.Supersedes(&newer.Event, &older.Event)
 }
 
 // Backfill sends one batch of past events to an integration, using the current mappings. It returns once the
@@ -122,7 +98,7 @@ func Supersedes(newer, older *event.DeadLetter) bool {
 // values of everything in it from after the end of the range.
 //
 // Backfill returns ErrUnknown if the integration does not exist, and ErrPassedOver if it is disabled.
-func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {
+func (s *System) Backfill(ctx context.Context, id string, b resend.Backfill) (resend.BackfillPart, error) {
 	return s.resend.Backfill(ctx, id, b)
 }
 
@@ -140,12 +116,12 @@ func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*even
 // Progress returns the status of the deliveries of events in the log, limited to those for which sees returns true.
 // It reads the record log and asks the integrations' actors about pending deliveries. It waits up to wait for all
 // deliveries to finish.
-func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
+func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]status.Progress, error) {
 	return s.status.Progress(ctx, events, wait, sees)
 }
 
 // Explain sets the holds of pending deliveries. It needs their IDs and integrations, and the NextAttempt of those that are held.
-func (s *System) Explain(ctx context.Context, deliveries []*Progress) {
+func (s *System) Explain(ctx context.Context, deliveries []*status.Progress) {
 	s.status.Explain(ctx, deliveries)
 }
 
@@ -190,7 +166,7 @@ func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 //
 // The subscription ends when the system stops or stop is called. stop waits for a running handler, so the handler
 // must not call it.
-func (s *System) Subscribe(pattern string, handler Handler) (stop func(), err error) {
+func (s *System) Subscribe(pattern string, handler subscription.Handler) (stop func(), err error) {
 	return s.subscriptions.Subscribe(pattern, handler)
 }
 
@@ -209,17 +185,17 @@ func (s *System) ReadMailboxes(ctx context.Context, receive func(ctx context.Con
 
 // TestMailbox sends a mail to an account's own address, and waits for it in the account's mailbox. It returns the errors
 // that Test does, and ErrUntestable if the integration has no mailbox.
-func (s *System) TestMailbox(ctx context.Context, id string) (RoundTrip, error) {
+func (s *System) TestMailbox(ctx context.Context, id string) (mailbox.RoundTrip, error) {
 	return s.mailboxes.Test(ctx, id)
 }
 
 // HandleSignal acts on a signal from an integration's verified webhook, and returns when the effect is durable. It may
 // be repeated. A forged or outdated answer has no effect and is not an error.
-func (s *System) HandleSignal(ctx context.Context, integration string, signal *adapter.Signal) error {
+func (s *System) HandleSignal(ctx context.Context, integration string, signal *contract.Signal) error {
 	return s.replies.Handle(ctx, integration, signal)
 }
 
 // DecodeWebhook decodes an integration's verified webhook, and withholds the echoes of what wedsync has written to its system.
-func (s *System) DecodeWebhook(ctx context.Context, in *event.Integration, receiver adapter.Receiver, r *adapter.Inbound) (adapter.Reception, error) {
+func (s *System) DecodeWebhook(ctx context.Context, in *event.Integration, receiver contract.Receiver, r *contract.Inbound) (contract.Reception, error) {
 	return s.records.Decode(ctx, in, receiver, r)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -140,7 +141,7 @@ func TestErasureSucceedsWhenTheEventLogIsFull(t *testing.T) {
 	if !errors.Is(err, journal.ErrFull) {
 		t.Fatalf("filling the log: %v", err)
 	}
-	if _, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "couple-1"}); err != nil || left.Sum() != 0 {
+	if _, left, err := n.Erase(t.Context(), erasure.Erase{Wedding: "couple-1"}); err != nil || left.Sum() != 0 {
 		t.Errorf("Erase left %+v: %v", left, err)
 	}
 }

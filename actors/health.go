@@ -59,9 +59,6 @@ func (s *System) ResetBreaker(ctx context.Context, id string) error {
 	return err
 }
 
-// ErrCannotGiveUp is wrapped by an error of [System.GiveUp] that names the obstacle.
-var ErrCannotGiveUp = integration.ErrCannotGiveUp
-
 // GiveUp makes one of an integration's pending deliveries a dead letter, so that the later ones can be sent.
 func (s *System) GiveUp(ctx context.Context, id, delivery string) error {
 	return s.integrations.GiveUp(ctx, id, delivery)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 )
 
 func TestRecorderFinishesItsBatchAfterAPanic(t *testing.T) {
@@ -24,7 +25,7 @@ func TestRecorderFinishesItsBatchAfterAPanic(t *testing.T) {
 	})
 	n.connect("studio", newSink(t))
 	n.publish("studio", "a", 0, 1)
-	n.awaitActor("the restart", actors.ActorQuery{Kind: "job", ID: "delivery-records"}, func(j actors.ActorStatus) bool {
+	n.awaitActor("the restart", observer.ActorQuery{Kind: "job", ID: "delivery-records"}, func(j observer.ActorStatus) bool {
 		return j.Restarts == 1
 	})
 	n.publish("studio", "b", 0, 1) // the integration records nothing more until its first batch is finished

@@ -18,7 +18,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -61,7 +62,7 @@ func (f *flooded) statusOf(seq uint64) string {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	results := collect.Map(all, func(p actors.Progress) string { return cmp.Or(p.Reason, string(p.Outcome)) })
+	results := collect.Map(all, func(p status.Progress) string { return cmp.Or(p.Reason, string(p.Outcome)) })
 	slices.Sort(results)
 	return strings.Join(results, " ")
 }
@@ -216,7 +217,7 @@ func TestOnlyTheNotesOfADeletedWeddingAreSent(t *testing.T) {
 
 func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
 	c.advance(2 * time.Hour)
 	c.check(c.Weddings().Dismiss(t.Context(), id, "rosa", nil))
@@ -232,7 +233,7 @@ func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
 
 func TestRemovalTakesTheNotesThatWaitedWithIt(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
 	c.advance(2 * time.Hour)
 	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill","notes":"Boots"`})
@@ -251,7 +252,7 @@ func TestRemovalTakesTheNotesThatWaitedWithIt(t *testing.T) {
 
 func TestChangeThatIsRoutedAfterHerRemovalIsNotSent(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	id := c.bookQuietly(1, event.Target{})[0]
 	c.advance(time.Minute)
 	before := c.now().UTC()
@@ -274,7 +275,7 @@ func TestChangeThatIsRoutedAfterHerRemovalIsNotSent(t *testing.T) {
 
 func TestUpdateTakesAWaitingNoteAndItsBounceKeepsIt(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.restart(c.configure, func(cfg *actors.Config) { cfg.Retry.Waits = []time.Duration{time.Hour} })
 	c.mail.Faults().Add(vendors.Fault{Status: 451, Stage: "data"})
 	c.bookQuietly(1, event.Target{})
@@ -309,7 +310,7 @@ func TestNoteThatNoMappingRoutesAnyMoreIsADeadLetter(t *testing.T) {
 
 func TestHeldChangeWaitsForAnUnavailableWedding(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	var failures atomic.Int64
 	c.RewriteCommands(func(command keeper.Command) (keeper.Command, error) {
 		if _, ok := command.(*keeper.Report); ok && failures.Add(1) <= 4 {
@@ -405,7 +406,7 @@ func TestStoredMessageOfAnEarlierReleaseIsSentAndThenCorrected(t *testing.T) {
 // entry, so the writer must be made to start again.
 func TestVisitThatRewritesTheIndexEntryConflictsWithAnotherWriter(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	id := c.book(1, false)[0]
 	c.settle()
 	read, err := c.journal.Weddings().Get(t.Context(), id)

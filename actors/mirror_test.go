@@ -10,9 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -80,25 +85,25 @@ func (p *product) receives(changes ...string) {
 
 func (c *chasing) bookRosa(id string) {
 	c.t.Helper()
-	c.check(c.Weddings().SetParticipant(c.t.Context(), id, wedding.Participant{ID: "rosa", Name: "Rosa", Owner: wedding.Owner{"supplierId": "1"}}))
+	c.check(c.Weddings().SetParticipant(c.t.Context(), id, team.Participant{ID: "rosa", Name: "Rosa", Owner: facts.Owner{"supplierId": "1"}}))
 }
 
 func TestProductMirrorsEachChangeOfAParticipant(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, "2027-06-05T12:00:00+02:00", wedding.Reminders{})
+	c := newChasingAt(t, "2027-06-05T12:00:00+02:00", messaging.Reminders{})
 	asking, silent := c.connectProduct(t, "asking", event.ParticipantChanged), c.connectProduct(t, "silent")
 	c.bookRosa("c1")
 	c.change("c1", "15:00")
 	_, token := c.mailed(1)
 	asking.receives("c1 rosa unconfirmed needed")
 
-	c.answer(token, wedding.Answer{Via: "link"})
+	c.answer(token, answers.Answer{Via: "link"})
 	asking.receives("c1 rosa confirmed needed")
 	c.change("c1", "16:00")
 	_, token = c.mailed(2)
 	asking.receives("c1 rosa unconfirmed needed")
 
-	c.answer(token, wedding.Answer{Declined: true, Comment: "I am ill", Via: "link"})
+	c.answer(token, answers.Answer{Declined: true, Comment: "I am ill", Via: "link"})
 	asking.receives("c1 rosa declined needed I am ill")
 	c.emptied()
 	c.restart(c.configure)
@@ -123,11 +128,11 @@ func TestProductMirrorsEachChangeOfAParticipant(t *testing.T) {
 // Nothing is stored or published until a mapping asks, and that mapping then gets the current states.
 func TestMirroringBeginsAndEndsWithItsMapping(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.bookRosa("c1")
 	c.change("c1", "15:00")
 	_, token := c.mailed(1)
-	c.answer(token, wedding.Answer{Via: "link"})
+	c.answer(token, answers.Answer{Via: "link"})
 	if types, _ := c.told("c1"); len(types) != 1 || c.record("c1", func(*wedding.Wedding) bool { return true }).Mirror != nil {
 		t.Errorf("without a mapping, the planner's channel has %v, or the wedding has a mirror", types)
 	}
@@ -153,14 +158,14 @@ func TestErasedSupplierLeavesTheMirror(t *testing.T) {
 	asking := c.connectProduct(t, "asking", event.ParticipantChanged)
 	c.advance(time.Minute)
 	asking.receives("c1 flowers declined needed my son is ill")
-	c.eraseAll(actors.Erase{Person: floristMail})
+	c.eraseAll(erasure.Erase{Person: floristMail})
 	c.settle()
 	checkWords(t, "the log", c.everythingStored(), []string{"Jonas"}, []string{"Okafor", "my son", "234 56"})
 }
 
 func TestSupplierWithACancelledBookingIsNotChased(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, "2027-06-08T10:00:00+02:00", wedding.Reminders{Enabled: true})
+	c := newChasingAt(t, "2027-06-08T10:00:00+02:00", messaging.Reminders{Enabled: true})
 	booking := func(kind string) {
 		c.advance(time.Second)
 		c.announce(news{channel: "supplier:dashboard:1", kind: kind, payload: `"coupleId":"c1","bookingId":"flowers"`})
@@ -178,8 +183,8 @@ func TestSupplierWithACancelledBookingIsNotChased(t *testing.T) {
 	c.florist("c1", reminded(0))
 	booking("booking.cancelled")
 	c.advance(time.Minute)
-	c.florist("c1", func(r wedding.Row) bool {
-		return r.State == wedding.BookingCancelled && r.Untold == "" && r.NextReminder.IsZero()
+	c.florist("c1", func(r messaging.Row) bool {
+		return r.State == tracking.BookingCancelled && r.Untold == "" && r.NextReminder.IsZero()
 	})
 	mails := len(c.mail.Received())
 	c.advance(48 * time.Hour)

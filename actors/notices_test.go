@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 )
 
 // noticesOn subscribes to the system events on a channel.
@@ -79,7 +79,7 @@ func TestErasureIsPublished(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, _, err := n.Erase(t.Context(), actors.Erase{Wedding: fmt.Sprint("couple-", i)}); err != nil {
+		if _, _, err := n.Erase(t.Context(), erasure.Erase{Wedding: fmt.Sprint("couple-", i)}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -5,25 +5,10 @@ import (
 	"errors"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	obs "github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
-)
-
-// The parameters and results of [System.Actors].
-type (
-	// ActorQuery selects actors by shard, kind and ID, and limits their number.
-	ActorQuery = obs.ActorQuery
-	// ActorList holds actors, their totals by node and kind, and the nodes that did not respond.
-	ActorList = obs.ActorList
-	// ActorStatus describes one actor.
-	ActorStatus = obs.ActorStatus
-	// ActorTotal sums the actors of one kind on one node.
-	ActorTotal = obs.ActorTotal
-	// ActorPanic describes an actor's last panic.
-	ActorPanic = obs.ActorPanic
-	// MissingNode is a node that did not list its actors.
-	MissingNode = obs.MissingNode
 )
 
 const (
@@ -36,20 +21,20 @@ const (
 // Actors lists the actors of the named nodes that match q, worst first. It does not wait for any actor. A node that
 // does not respond within two seconds is reported in the list's Missing field. If q.Kind is "job", Actors lists the
 // background jobs instead.
-func (s *System) Actors(ctx context.Context, nodes []string, q ActorQuery) ActorList {
+func (s *System) Actors(ctx context.Context, nodes []string, q observer.ActorQuery) observer.ActorList {
 	ctx, cancel := context.WithTimeout(ctx, actorsTimeout)
 	defer cancel()
-	var lists []ActorList
-	remote.AskEach(nodes, func(node string) (ActorList, error) { return s.actorsOf(ctx, node, q) }, func(node string, list ActorList, err error) {
+	var lists []observer.ActorList
+	remote.AskEach(nodes, func(node string) (observer.ActorList, error) { return s.actorsOf(ctx, node, q) }, func(node string, list observer.ActorList, err error) {
 		if err != nil {
-			list = ActorList{Missing: []MissingNode{{Node: node, Reason: missingReason(err)}}}
+			list = observer.ActorList{Missing: []observer.MissingNode{{Node: node, Reason: missingReason(err)}}}
 		}
 		lists = append(lists, list)
 	})
 	return obs.Merge(q, lists...)
 }
 
-func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list ActorList, err error) {
+func (s *System) actorsOf(ctx context.Context, node string, q observer.ActorQuery) (list observer.ActorList, err error) {
 	if node == s.cfg.Node {
 		if q.Kind == obs.Job {
 			return obs.ListJobs(node, q, s.cfg.Jobs.List()), nil
@@ -59,7 +44,7 @@ func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list 
 	if s.cfg.Peers == nil {
 		return list, peers.ErrUnreachable
 	}
-	return remote.Ask[ActorList](ctx, s.cfg.Peers, node, kindActors, q)
+	return remote.Ask[observer.ActorList](ctx, s.cfg.Peers, node, kindActors, q)
 }
 
 // missingReason explains to an admin why a node did not list its actors.

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -52,7 +52,7 @@ func TestAWriteWaitsIfItsWeddingHasChangedElsewhere(t *testing.T) {
 	n := start(t, withoutCallTimeout)
 	withheld := make(chan struct{}, 10)
 	n.RewriteCommands(func(c keeper.Command) (keeper.Command, error) {
-		if r, ok := c.(*keeper.Report); ok && r.Report.Step == wedding.StepRefused {
+		if r, ok := c.(*keeper.Report); ok && r.Report.Step == messaging.StepRefused {
 			withheld <- struct{}{}
 		}
 		return c, nil

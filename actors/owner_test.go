@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 )
 
 // Another owner's event never reaches an integration's vendor, however it is routed.
@@ -36,7 +36,7 @@ func TestIntegrationGetsOnlyItsOwnersEvents(t *testing.T) {
 	if c, err := n.Compare(t.Context(), m, []*event.Event{&foreign}); err != nil || len(c.Differences) != 0 {
 		t.Errorf("compared as %+v, %v", c, err)
 	}
-	if _, err := n.Deliver(t.Context(), "rosa", &foreign); !errors.Is(err, actors.ErrPassedOver) {
+	if _, err := n.Deliver(t.Context(), "rosa", &foreign); !errors.Is(err, submit.ErrPassedOver) {
 		t.Errorf("delivered past the mappings: %v", err)
 	}
 	letter := &event.DeadLetter{
@@ -46,7 +46,7 @@ func TestIntegrationGetsOnlyItsOwnersEvents(t *testing.T) {
 	if err := n.journal.AddDeadLetter(t.Context(), letter); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Replay(t.Context(), n.letters(1)[0].Seq); !errors.Is(err, actors.ErrPassedOver) {
+	if _, err := n.Replay(t.Context(), n.letters(1)[0].Seq); !errors.Is(err, submit.ErrPassedOver) {
 		t.Errorf("replayed: %v", err)
 	}
 	if all := s.receipts(); len(all) != 1 || all[0].note != "date/0" {

@@ -10,6 +10,11 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // flooded is a node on which Lena gets texts about her wedding on 18 September, where the caterer and the band work.
@@ -21,7 +26,7 @@ type flooded struct {
 
 // suppliersDecide lets suppliers change the facts that they could otherwise only propose.
 func suppliersDecide(c *actors.Config) {
-	c.FactOwners = map[string]string{wedding.FactStart: "anyone", wedding.FactPlace: "anyone", wedding.FactGuestCount: "anyone"}
+	c.FactOwners = map[string]string{facts.Start: "anyone", facts.Place: "anyone", facts.GuestCount: "anyone"}
 }
 
 func newFlooded(t *testing.T, now string, rules event.Target, options ...func(*actors.Config)) *flooded {
@@ -32,7 +37,7 @@ func newFlooded(t *testing.T, now string, rules event.Target, options ...func(*a
 	rules.Integration = "hers"
 	f.mapTo("hers", "couple:*:*", rules)
 	for _, id := range []string{"caterer", "band"} {
-		if err := f.Weddings().SetParticipant(t.Context(), "lena4", wedding.Participant{ID: id, Owner: wedding.Owner{"supplierId": id}}); err != nil {
+		if err := f.Weddings().SetParticipant(t.Context(), "lena4", team.Participant{ID: id, Owner: facts.Owner{"supplierId": id}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -66,7 +71,7 @@ func (f *flooded) say(supplier, payload string) {
 
 // burst lets the caterer use up her messages in a row. Lena then holds 17:00.
 func (f *flooded) burst() {
-	for i := range wedding.PaceBurst {
+	for i := range answers.PaceBurst {
 		f.say("caterer", startsAt(13+i))
 	}
 	f.sent(6)
@@ -91,10 +96,10 @@ func (f *flooded) held(count uint64) {
 }
 
 // row waits for the state of Lena's row.
-func (f *flooded) row(want wedding.State) {
+func (f *flooded) row(want tracking.State) {
 	f.t.Helper()
 	f.record("lena4", func(w *wedding.Wedding) bool {
-		return slices.ContainsFunc(f.Weddings().Rows(w), func(r wedding.Row) bool { return r.Integration == "hers" && r.State == want })
+		return slices.ContainsFunc(f.Weddings().Rows(w), func(r messaging.Row) bool { return r.Integration == "hers" && r.State == want })
 	})
 }
 
@@ -145,7 +150,7 @@ func TestOtherAuthorsPassAFlood(t *testing.T) {
 		f.say("caterer", startsAt(8+i%3))
 	}
 	f.held(30)
-	f.row(wedding.StatePending)
+	f.row(tracking.StatePending)
 	f.say("", `"venue":"Orangery"`)
 	f.shows(f.sent(7), "Ceremony: 10:00 (was 17:00)", "Orangery")
 	f.say("band", `"guestCount":77`)
@@ -157,7 +162,7 @@ func TestOtherAuthorsPassAFlood(t *testing.T) {
 	f.held(31)
 	f.advance(time.Minute)
 	f.shows(f.sent(9), "Ceremony: 11:00 (was 10:00)", "Orangery")
-	f.row(wedding.Delivered)
+	f.row(tracking.Delivered)
 	f.emptied()
 	f.sent(9)
 }
@@ -204,7 +209,7 @@ func TestFloodEndsOnTheCurrentValue(t *testing.T) {
 				c.sent++
 			}
 			f.shows(f.sent(c.sent), c.want)
-			f.row(wedding.Delivered)
+			f.row(tracking.Delivered)
 		})
 	}
 }
@@ -309,7 +314,7 @@ func TestAccountCeiling(t *testing.T) {
 	f.restart(suppliersDecide)
 	f.say("caterer", startsAt(9)) // the rest is reserved for others
 	f.letters(1)
-	f.row(wedding.Failed)
+	f.row(tracking.Failed)
 	f.say("band", startsAt(10))
 	f.say("", startsAt(11))
 	f.say("", `"venue":"Orangery"`)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -34,7 +35,7 @@ func TestPendingDeliveriesAreRecorded(t *testing.T) {
 	for name, end := range map[string]func(*node) error{
 		"delivered": func(n *node) error { return n.registry.Resume(n.t.Context(), "studio") },
 		"erased": func(n *node) error {
-			_, _, err := n.Erase(n.t.Context(), actors.Erase{Wedding: "c1"})
+			_, _, err := n.Erase(n.t.Context(), erasure.Erase{Wedding: "c1"})
 			return err
 		},
 	} {

@@ -8,14 +8,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // exportOf returns the items of an export, one on each line.
-func (n *node) exportOf(what actors.Erase) string {
+func (n *node) exportOf(what erasure.Erase) string {
 	n.t.Helper()
 	var all strings.Builder
 	what.Only, what.Records, what.Found = true, true, func(kind string, data []byte) { fmt.Fprintln(&all, kind, string(data)) }
@@ -25,7 +31,7 @@ func (n *node) exportOf(what actors.Erase) string {
 	return all.String()
 }
 
-func (n *node) eraseAll(what actors.Erase) {
+func (n *node) eraseAll(what erasure.Erase) {
 	n.t.Helper()
 	var weddings int
 	what.Records, what.CountWeddings = true, func(_, left int) { weddings = left }
@@ -60,22 +66,22 @@ func checkWords(t *testing.T, what, text string, present, absent []string) {
 // declined returns a node on which the florist has declined the wedding c1, and the token that she used.
 func declined(t *testing.T) (*chasing, string) {
 	t.Helper()
-	c := newChasing(t, wedding.Reminders{})
-	c.check(c.Weddings().SetParticipant(t.Context(), "c1", wedding.Participant{
-		ID: "flowers", Name: "Zoë Okafor", Phone: "0171 / 234 56 78", Owner: wedding.Owner{"supplierId": "1"},
+	c := newChasing(t, messaging.Reminders{})
+	c.check(c.Weddings().SetParticipant(t.Context(), "c1", team.Participant{
+		ID: "flowers", Name: "Zoë Okafor", Phone: "0171 / 234 56 78", Owner: facts.Owner{"supplierId": "1"},
 	}))
 	c.change("c1", "15:00")
 	_, token := c.mailed(1)
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Delivered })
-	c.answer(token, wedding.Answer{Declined: true, Comment: "my son is ill", Via: "link"})
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Delivered })
+	c.answer(token, answers.Answer{Declined: true, Comment: "my son is ill", Via: "link"})
 	c.told("c1")
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Declined })
-	c.check(c.Weddings().PublishPreflight(t.Context(), "daily", &wedding.Preflight{Weddings: []*wedding.Readiness{
-		{ID: "c1", Couple: "Anna & Jonas", Problems: []wedding.Finding{
-			{Kind: wedding.FindingDeclined, Subject: "Zoë Okafor", Detail: "Cannot make it (my son is ill)."},
-			{Kind: wedding.FindingDoubleBooked, Subject: "The Band", Detail: "Also works on the wedding of Li & Omar that day."},
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Declined })
+	c.check(c.Weddings().PublishPreflight(t.Context(), "daily", &readiness.Preflight{Weddings: []*readiness.Readiness{
+		{ID: "c1", Couple: "Anna & Jonas", Problems: []readiness.Finding{
+			{Kind: readiness.FindingDeclined, Subject: "Zoë Okafor", Detail: "Cannot make it (my son is ill)."},
+			{Kind: readiness.FindingDoubleBooked, Subject: "The Band", Detail: "Also works on the wedding of Li & Omar that day."},
 		}},
-		{ID: "4711", Couple: "Li & Omar", Problems: []wedding.Finding{{Kind: wedding.FindingUnconfirmed, Subject: "The Band"}}},
+		{ID: "4711", Couple: "Li & Omar", Problems: []readiness.Finding{{Kind: readiness.FindingUnconfirmed, Subject: "The Band"}}},
 	}}))
 	return c, token
 }
@@ -83,15 +89,15 @@ func declined(t *testing.T) (*chasing, string) {
 func TestPersonIsExportedAndErasedWithNameAnswerAndLink(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		what   actors.Erase
+		what   erasure.Erase
 		before func(*chasing)
 	}{
-		"by email": {what: actors.Erase{Person: strings.ToUpper(floristMail)}},
-		"by phone": {what: actors.Erase{Person: "+49 171 2345678", Country: "DE"}},
-		"after her rename": {actors.Erase{Person: floristMail}, func(c *chasing) {
-			c.check(c.Weddings().SetParticipant(t.Context(), "c1", wedding.Participant{ID: "flowers", Name: "Z. Weber", Owner: wedding.Owner{"supplierId": "1"}}))
+		"by email": {what: erasure.Erase{Person: strings.ToUpper(floristMail)}},
+		"by phone": {what: erasure.Erase{Person: "+49 171 2345678", Country: "DE"}},
+		"after her rename": {erasure.Erase{Person: floristMail}, func(c *chasing) {
+			c.check(c.Weddings().SetParticipant(t.Context(), "c1", team.Participant{ID: "flowers", Name: "Z. Weber", Owner: facts.Owner{"supplierId": "1"}}))
 		}},
-		"after her removal": {actors.Erase{Person: floristMail}, func(c *chasing) { c.check(c.Weddings().RemoveParticipant(t.Context(), "c1", "flowers")) }},
+		"after her removal": {erasure.Erase{Person: floristMail}, func(c *chasing) { c.check(c.Weddings().RemoveParticipant(t.Context(), "c1", "flowers")) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -102,8 +108,8 @@ func TestPersonIsExportedAndErasedWithNameAnswerAndLink(t *testing.T) {
 			checkWords(t, "the export", n.exportOf(c.what), []string{"Zoë Okafor", "my son is ill"}, []string{"Omar", "The Band", token})
 			n.eraseAll(c.what)
 			checkWords(t, "the log", n.everythingStored(), []string{"Jonas", `"flowers"`}, []string{"Okafor", "Weber", "my son", "234 56"})
-			checkWords(t, "the couple's export", n.exportOf(actors.Erase{Wedding: "c1"}), nil, []string{"Okafor", "wedding.declined"})
-			if _, _, _, err := n.Weddings().Open(t.Context(), token); !errors.Is(err, wedding.ErrNotFound) {
+			checkWords(t, "the couple's export", n.exportOf(erasure.Erase{Wedding: "c1"}), nil, []string{"Okafor", "wedding.declined"})
+			if _, _, _, err := n.Weddings().Open(t.Context(), token); !errors.Is(err, facts.ErrNotFound) {
 				t.Errorf("opening her link: %v", err)
 			}
 		})
@@ -113,11 +119,11 @@ func TestPersonIsExportedAndErasedWithNameAnswerAndLink(t *testing.T) {
 func TestSupplierGetsWorkingLinksAfterAnErasure(t *testing.T) {
 	t.Parallel()
 	c, _ := declined(t)
-	c.eraseAll(actors.Erase{Person: floristMail})
+	c.eraseAll(erasure.Erase{Person: floristMail})
 	c.change("c1", "16:00")
 	_, token := c.mailed(2)
-	c.answer(token, wedding.Answer{Via: "link"})
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.StateConfirmed })
+	c.answer(token, answers.Answer{Via: "link"})
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 }
 
 func TestErasingOneColleagueKeepsTheOthersAnswerAndLink(t *testing.T) {
@@ -130,14 +136,14 @@ func TestErasingOneColleagueKeepsTheOthersAnswerAndLink(t *testing.T) {
 	c.route("tom", "supplier:dashboard:{supplierId}", event.Target{})
 	w := c.storedWedding("c1", recordExists)
 	hers, his := w.TokenAt(floristPerson, floristMail), w.TokenAt(floristPerson, colleague)
-	c.answer(his, wedding.Answer{Comment: "I will step in", Via: "link", By: colleague})
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.StateConfirmed })
+	c.answer(his, answers.Answer{Comment: "I will step in", Via: "link", By: colleague})
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 
-	what := actors.Erase{Person: floristMail}
+	what := erasure.Erase{Person: floristMail}
 	checkWords(t, "her export", c.exportOf(what), []string{"my son is ill"}, []string{"step in", colleague})
 	c.eraseAll(what)
 	checkWords(t, "the log", c.everythingStored(), []string{"step in"}, []string{"Okafor", "my son"})
-	for token, want := range map[string]error{hers: wedding.ErrNotFound, his: nil} {
+	for token, want := range map[string]error{hers: facts.ErrNotFound, his: nil} {
 		if _, _, _, err := c.Weddings().Open(t.Context(), token); !errors.Is(err, want) {
 			t.Errorf("opening a link: %v, want %v", err, want)
 		}
@@ -150,14 +156,14 @@ func TestCouplesExportHasNoCommentsLinksOrOtherCouples(t *testing.T) {
 	c.check(c.registry.Pause(t.Context(), "mail", event.Pause{Reason: "testing", By: "admin:x"}))
 	c.change("c1", "16:00")
 	text := testkit.Eventually(t, "a pending message", func() (string, bool) {
-		text := c.exportOf(actors.Erase{Wedding: "c1"})
+		text := c.exportOf(erasure.Erase{Wedding: "c1"})
 		return text, slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool {
 			return strings.HasPrefix(line, "deliveries") && strings.Contains(line, `"integration":"mail"`)
 		})
 	})
 	checkWords(t, "the export", text, []string{"wedding.preflight", "wedding.declined", "double_booked"}, []string{"my son", "Omar", "4711", "sync.test/c/"})
 
-	c.eraseAll(actors.Erase{Wedding: "4711"})
+	c.eraseAll(erasure.Erase{Wedding: "4711"})
 	checkWords(t, "the log", c.everythingStored(), []string{"Jonas"}, []string{"Omar"})
 }
 
@@ -176,16 +182,16 @@ func TestErasureTellsWeddingFromCoupleWithTheSameNumber(t *testing.T) {
 					w := weddings[(first+i)%2]
 					n.statedAgo(time.Minute, w.channel, w.place+"-1", map[string]string{}, `{`+w.ids+`,"venue":"`+w.place+`"}`)
 					n.statedAgo(0, w.channel, w.place+"-2", map[string]string{}, `{"room":"`+w.place+` hall"}`)
-					n.statedAgo(0, w.channel, w.place+"-3", wedding.Owner{"supplierId": "band"}, `{"venue":"`+w.place+` garden"}`)
+					n.statedAgo(0, w.channel, w.place+"-3", facts.Owner{"supplierId": "band"}, `{"venue":"`+w.place+` garden"}`)
 					testkit.Eventually(t, "the records", func() (string, bool) {
 						text := n.everythingStored()
 						return text, strings.Contains(text, `"v":"`+w.place+` hall"`) && strings.Contains(text, `"v":"`+w.place+` garden"`)
 					})
 				}
 				gone, kept := weddings[erased].place, weddings[1-erased].place
-				checkWords(t, "the export", n.exportOf(actors.Erase{Wedding: id}), []string{gone + "-1", gone + "-2", `"statedBy"`}, []string{kept})
-				n.eraseAll(actors.Erase{Wedding: id})
-				_, _, err := n.Erase(t.Context(), actors.Erase{Wedding: id})
+				checkWords(t, "the export", n.exportOf(erasure.Erase{Wedding: id}), []string{gone + "-1", gone + "-2", `"statedBy"`}, []string{kept})
+				n.eraseAll(erasure.Erase{Wedding: id})
+				_, _, err := n.Erase(t.Context(), erasure.Erase{Wedding: id})
 				if _, ambiguous := errors.AsType[*event.FieldError](err); ambiguous != (id == "8") {
 					t.Errorf("repeating the erasure: %v", err)
 				}
@@ -197,9 +203,9 @@ func TestErasureTellsWeddingFromCoupleWithTheSameNumber(t *testing.T) {
 
 func TestScrubCoversSecondWeddingsAndConflicts(t *testing.T) {
 	t.Parallel()
-	w := &wedding.Wedding{ID: "9", Kinds: wedding.Kinds{WeddingID: "9", CoupleIDs: []string{"8"}, Strict: true}, Notices: []wedding.Notice{
-		{Conflict: &wedding.Conflict{Fact: "place", OtherValue: "ask ines@flowers.example"}},
-		{Conflict: &wedding.Conflict{Fact: "place", OtherValue: "Barn"}},
+	w := &wedding.Wedding{ID: "9", Kinds: wedding.Kinds{WeddingID: "9", CoupleIDs: []string{"8"}, Strict: true}, Notices: []messaging.Notice{
+		{Conflict: &facts.Conflict{Fact: "place", OtherValue: "ask ines@flowers.example"}},
+		{Conflict: &facts.Conflict{Fact: "place", OtherValue: "Barn"}},
 	}}
 	for _, c := range []struct {
 		id, person       string

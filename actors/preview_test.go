@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -56,7 +56,7 @@ func TestPreviewIsWhatIsSent(t *testing.T) {
 		V: 1, ID: "e1", Channel: "couple:updates:7", Type: "timeline.updated", OccurredAt: now, AcceptedAt: now, Source: "api",
 		Payload: json.RawMessage(`{` + ceremony + `,"venue":"Old Mill","weddingDate":"2027-06-12"}`),
 	}
-	previews := map[string]actors.Preview{}
+	previews := map[string]routing.Preview{}
 	for _, v := range set.All() {
 		p, err := n.Preview(ev, v.Name())
 		if err != nil || !p.Sends || p.Mapping != "all" || p.Reason != "" || !strings.Contains(string(p.Payload), "Wörld") {
@@ -93,7 +93,7 @@ func TestPreviewIsWhatIsSent(t *testing.T) {
 // slackQuestion matches the request to confirm, which a preview leaves out.
 var slackQuestion = regexp.MustCompile(`,{"type":"section","text":{"type":"plain_text","text":"Please confirm[^"]*"}},{"type":"actions","elements":\[[^\]]*\]}`)
 
-func compareReceipt(t *testing.T, p actors.Preview, got vendors.Receipt) {
+func compareReceipt(t *testing.T, p routing.Preview, got vendors.Receipt) {
 	t.Helper()
 	got.Body = slackQuestion.ReplaceAll(got.Body, nil)
 	if p.Mail != nil {
@@ -210,8 +210,8 @@ func TestPreviewSaysWhyNothingIsSent(t *testing.T) {
 		detail  string
 	}{
 		{"good", ev(good), func(*event.Integration) {}, true, "crm", "", ""},
-		{"another channel", &event.Event{Channel: "a:b", Type: "x", Payload: json.RawMessage(`{}`)}, nil, false, "", actors.ReasonNoMapping, "no mapping"},
-		{"condition", ev(`{"n":1}`), nil, false, "crm", actors.ReasonCondition, "is false"},
+		{"another channel", &event.Event{Channel: "a:b", Type: "x", Payload: json.RawMessage(`{}`)}, nil, false, "", routing.ReasonNoMapping, "no mapping"},
+		{"condition", ev(`{"n":1}`), nil, false, "crm", routing.ReasonCondition, "is false"},
 		{"expression", ev(`{"n":"x"}`), nil, false, "crm", event.ReasonExpression, "line 1, column 11"},
 		{"payload", ev(`{"n":2}`), nil, false, "crm", event.ReasonEncode, "coupleId"},
 		{"echo", &event.Event{Channel: "supplier:dashboard:studio:x", Type: "timeline.updated", Source: "webhook:studio", Payload: json.RawMessage(good)}, nil, false, "crm", event.ReasonEcho, "this integration"},
@@ -237,7 +237,7 @@ func TestPreviewSaysWhyNothingIsSent(t *testing.T) {
 	if p, err := n.Preview(ev(good), "bare"); err != nil || p.Reason != event.ReasonMisconfigured || !strings.Contains(p.Detail, "secrets.signing") {
 		t.Errorf("without its secret: %+v, %v", p, err)
 	}
-	if _, err := n.Preview(ev(good), "nobody"); !errors.Is(err, actors.ErrUnknown) {
+	if _, err := n.Preview(ev(good), "nobody"); !errors.Is(err, routing.ErrUnknown) {
 		t.Errorf("nobody: %v", err)
 	}
 	if len(s.receipts()) != 0 || len(mustLetters(t, n)) != 0 {
@@ -265,14 +265,14 @@ func TestCompare(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Before: 11 to 299. After: 6 to 289, odd ones with other notes, one of them dead.
-	want := actors.Changes{Integration: "studio", More: 5, Fewer: 10, Other: 139, Dead: 1}
+	want := routing.Changes{Integration: "studio", More: 5, Fewer: 10, Other: 139, Dead: 1}
 	if len(c.Integrations) != 1 || c.Integrations[0] != want || c.Events != 300 || c.FirstSeq != 1 || c.LastSeq != 300 || c.Unchanged != 139 {
 		t.Errorf("%+v", c)
 	}
 	if len(c.Differences) != 100 || c.More != 55 {
 		t.Errorf("%d differences, and %d more", len(c.Differences), c.More)
 	}
-	byEvent := map[string]actors.Difference{}
+	byEvent := map[string]routing.Difference{}
 	for _, d := range c.Differences {
 		byEvent[d.EventID] = d
 	}

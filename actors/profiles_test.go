@@ -11,8 +11,12 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/pipeline/profiles"
+	"github.com/wedsync/wedsync/actors/queue/submit"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -40,7 +44,7 @@ func profile(i int) event.Profile {
 	return event.Profile{ClientID: fmt.Sprintf("c.%d", i), Name: fmt.Sprintf("Couple %d", i), Email: fmt.Sprintf("c%d@example.com", i), WeddingDate: "2027-06-12"}
 }
 
-func profiles(from, to int) (all []event.Profile) {
+func clients(from, to int) (all []event.Profile) {
 	for i := from; i < to; i++ {
 		all = append(all, profile(i))
 	}
@@ -81,7 +85,7 @@ func TestSyncClientProfiles(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	sim := n.studio()
-	if s := n.sync("first", profiles(0, 4)...); s.SyncID != "first" || s.Total != 4 {
+	if s := n.sync("first", clients(0, 4)...); s.SyncID != "first" || s.Total != 4 {
 		t.Errorf("begun: %+v", s)
 	}
 	if s := n.synced("first"); counts(s) != [4]int{4, 0, 0, 0} || s.Results[3] != (event.ProfileResult{ClientID: "c.3", Outcome: event.ProfileCreated}) {
@@ -91,7 +95,7 @@ func TestSyncClientProfiles(t *testing.T) {
 		t.Errorf("the vendor has %v", sim.Clients())
 	}
 	calls := sim.Counts().Calls
-	if s := n.sync("first", profiles(0, 4)...); counts(s) != [4]int{4, 0, 0, 0} || sim.Counts().Calls != calls {
+	if s := n.sync("first", clients(0, 4)...); counts(s) != [4]int{4, 0, 0, 0} || sim.Counts().Calls != calls {
 		t.Errorf("the same again: %+v, %d calls more", s, sim.Counts().Calls-calls)
 	}
 
@@ -250,9 +254,9 @@ func TestSyncIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	var missing *adapter.SettingsError
-	one := profiles(1, 2)
-	for id, want := range map[string]error{"nobody": actors.ErrUnknown, "venue": actors.ErrNoProfiles, "any": actors.ErrNoProfiles, "off": actors.ErrPassedOver} {
+	var missing *contract.SettingsError
+	one := clients(1, 2)
+	for id, want := range map[string]error{"nobody": routing.ErrUnknown, "venue": profiles.ErrNoProfiles, "any": profiles.ErrNoProfiles, "off": submit.ErrPassedOver} {
 		if _, err := n.SyncClientProfiles(t.Context(), id, "", one); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", id, err, want)
 		}
@@ -264,7 +268,7 @@ func TestSyncIsRefused(t *testing.T) {
 	bad.Name = " "
 	for want, all := range map[string][]event.Profile{
 		"profiles: has 0 items":        nil,
-		"profiles: has 501 items":      profiles(0, 501),
+		"profiles: has 501 items":      clients(0, 501),
 		"profiles[0].name: is missing": {bad},
 	} {
 		var field *event.FieldError
@@ -284,7 +288,7 @@ func TestSyncIsRefused(t *testing.T) {
 	}
 	other := profile(1)
 	other.Notes = "x"
-	if _, err := n.SyncClientProfiles(t.Context(), "crm", begun.SyncID, []event.Profile{profile(2), other}); !errors.Is(err, actors.ErrSyncReused) {
+	if _, err := n.SyncClientProfiles(t.Context(), "crm", begun.SyncID, []event.Profile{profile(2), other}); !errors.Is(err, profiles.ErrSyncReused) {
 		t.Errorf("another profile in the same sync: %v", err)
 	}
 	if s := n.synced(begun.SyncID); s.Total != 1 || len(sim.Clients()) != 1 {
@@ -317,7 +321,7 @@ func TestErasedClientIsForgotten(t *testing.T) {
 	// The actor records only the deliveries that it has read from the queue.
 	n.health("crm", func(h event.Health) bool { return h.InFlight == 1 && h.Waiting == 1 })
 	want := journal.Erased{Deliveries: 2, Clients: 4}
-	if removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c.1"}); removed != want || left.Sum() != 0 || err != nil {
+	if removed, left, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c.1"}); removed != want || left.Sum() != 0 || err != nil {
 		t.Errorf("erased %+v, left %+v, %v; want %+v", removed, left, err, want)
 	}
 	close(answer)
@@ -360,7 +364,7 @@ func TestClientErasedDuringSync(t *testing.T) {
 		c.Now = func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
 	})
 	sim := n.studio()
-	if _, _, err := n.Erase(t.Context(), actors.Erase{Wedding: "c.1"}); err != nil {
+	if _, _, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c.1"}); err != nil {
 		t.Fatal(err)
 	}
 	back.Store(int64(time.Minute))

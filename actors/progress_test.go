@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -16,7 +17,7 @@ import (
 func everything(string, string) bool { return true }
 
 // progress returns the status of an event's only delivery, once it has finished or the wait is over.
-func (n *node) progress(id string, wait time.Duration) actors.Progress {
+func (n *node) progress(id string, wait time.Duration) status.Progress {
 	n.t.Helper()
 	events, err := n.FindEvent(n.t.Context(), id, "**")
 	if err != nil || len(events) != 1 {
@@ -65,7 +66,7 @@ func TestProgressSaysWhatADeliveryWaitsFor(t *testing.T) {
 	n.park("studio", "a", 6)
 	for id, attempts := range map[string]int{"studio-a-0": 1, "studio-a-1": 0, "studio-a-5": 0} {
 		got := n.progress(id, 0)
-		if got.Outcome != actors.Waiting || got.Attempts != attempts || (got.LastError != nil) != (attempts > 0) || got.Reason == "" || time.Until(got.NextAttempt) < 30*time.Minute {
+		if got.Outcome != status.Waiting || got.Attempts != attempts || (got.LastError != nil) != (attempts > 0) || got.Reason == "" || time.Until(got.NextAttempt) < 30*time.Minute {
 			t.Errorf("%s: %+v", id, got)
 		}
 	}

@@ -12,7 +12,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -28,15 +34,15 @@ type chasing struct {
 	*node
 	mail    *vendors.Email
 	planner *vendors.Email
-	policy  wedding.Reminders
+	policy  messaging.Reminders
 }
 
-func newChasing(t *testing.T, policy wedding.Reminders) *chasing {
+func newChasing(t *testing.T, policy messaging.Reminders) *chasing {
 	t.Helper()
 	return newChasingAt(t, "2027-06-05T23:00:00+02:00", policy)
 }
 
-func newChasingAt(t *testing.T, at string, policy wedding.Reminders) *chasing {
+func newChasingAt(t *testing.T, at string, policy messaging.Reminders) *chasing {
 	t.Helper()
 	c := &chasing{policy: policy}
 	c.node = startAt(t, at, c.configure)
@@ -104,26 +110,26 @@ func (c *chasing) change(id, at string) {
 }
 
 // florist waits until the florist's row satisfies want, and the wedding has sent its notices.
-func (c *chasing) florist(id string, want func(wedding.Row) bool) wedding.Row {
+func (c *chasing) florist(id string, want func(messaging.Row) bool) messaging.Row {
 	c.t.Helper()
 	c.settle()
-	return testkit.Eventually(c.t, "the florist's row of "+id, func() (wedding.Row, bool) {
+	return testkit.Eventually(c.t, "the florist's row of "+id, func() (messaging.Row, bool) {
 		w, err := c.Weddings().Get(c.t.Context(), id)
 		if err != nil {
-			return wedding.Row{Reason: err.Error()}, false
+			return messaging.Row{Reason: err.Error()}, false
 		}
 		rows := c.Weddings().Rows(w)
-		at := slices.IndexFunc(rows, func(r wedding.Row) bool { return r.Person == floristPerson })
+		at := slices.IndexFunc(rows, func(r messaging.Row) bool { return r.Person == floristPerson })
 		if at < 0 {
-			return wedding.Row{}, false
+			return messaging.Row{}, false
 		}
 		return rows[at], len(w.Notices) == 0 && want(rows[at])
 	})
 }
 
-func reminded(count int) func(wedding.Row) bool {
-	return func(r wedding.Row) bool {
-		return r.State == wedding.Delivered && r.Reminders == count && !r.NextReminder.IsZero()
+func reminded(count int) func(messaging.Row) bool {
+	return func(r messaging.Row) bool {
+		return r.State == tracking.Delivered && r.Reminders == count && !r.NextReminder.IsZero()
 	}
 }
 
@@ -162,7 +168,7 @@ func (c *chasing) mailed(n int) (text, token string) {
 	return text, token
 }
 
-func (c *chasing) answer(token string, a wedding.Answer) {
+func (c *chasing) answer(token string, a answers.Answer) {
 	c.t.Helper()
 	c.advance(time.Second)
 	w, person, version, err := c.Weddings().Open(c.t.Context(), token)
@@ -172,9 +178,9 @@ func (c *chasing) answer(token string, a wedding.Answer) {
 
 func TestRemindersSurviveARestartAndEndInACall(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{Enabled: true})
-	c.check(c.Weddings().SetParticipant(t.Context(), "c1", wedding.Participant{
-		ID: "rosa", Name: "Rosa", Role: "florist", Phone: "+491712345678", Owner: wedding.Owner{"supplierId": "1"},
+	c := newChasing(t, messaging.Reminders{Enabled: true})
+	c.check(c.Weddings().SetParticipant(t.Context(), "c1", team.Participant{
+		ID: "rosa", Name: "Rosa", Role: "florist", Phone: "+491712345678", Owner: facts.Owner{"supplierId": "1"},
 	}))
 	c.change("c1", "15:00")
 	c.elapse("c1", 0)
@@ -204,7 +210,7 @@ func TestRemindersSurviveARestartAndEndInACall(t *testing.T) {
 // The time at which the quiet hours are checked is later than the time of the step.
 func TestReminderIsSentOutsideQuietHours(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, "2027-06-05T09:00:00+02:00", wedding.Reminders{Enabled: true})
+	c := newChasingAt(t, "2027-06-05T09:00:00+02:00", messaging.Reminders{Enabled: true})
 	c.route("mail", "supplier:dashboard:{supplierId}", event.Target{QuietHours: night})
 	c.change("c1", "15:00")
 	c.elapse("c1", 0)
@@ -217,14 +223,14 @@ func TestReminderIsSentOutsideQuietHours(t *testing.T) {
 // A decline reaches the planner at night and with reminders off, and nobody else.
 func TestDeclineReachesOnlyThePlanner(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.whatsapp(func(*event.Integration, map[string]any) {})
 	c.route("wa", "*:*:c1", event.Target{})
 	_, err := c.registry.PutMapping(t.Context(), event.Mapping{ID: "owned", Pattern: "wedsync:planner:*", Targets: []event.Target{{Integration: "mail"}}})
 	c.check(err)
 	c.change("c1", "15:00")
 	_, token := c.mailed(1)
-	c.answer(token, wedding.Answer{Declined: true, Comment: "I am ill", Via: "link"})
+	c.answer(token, answers.Answer{Declined: true, Comment: "I am ill", Via: "link"})
 	if types, got := c.told("c1"); got.Comment != "I am ill" || got.State != "declined" || !slices.Equal(types, []string{event.WeddingDeclined}) {
 		t.Errorf("the planner got %v: %+v", types, got)
 	}
@@ -233,14 +239,14 @@ func TestDeclineReachesOnlyThePlanner(t *testing.T) {
 	if matches := c.registry.Resolve(&ev); len(matches) != 1 {
 		t.Errorf("the decline is routed to %d integrations", len(matches))
 	}
-	if _, err := c.Deliver(t.Context(), "mail", &ev); !errors.Is(err, actors.ErrPassedOver) {
+	if _, err := c.Deliver(t.Context(), "mail", &ev); !errors.Is(err, submit.ErrPassedOver) {
 		t.Errorf("sending the decline to a supplier: %v", err)
 	}
 }
 
 func TestFailuresLeadToTheNextMethodImmediately(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{Enabled: true})
+	c := newChasing(t, messaging.Reminders{Enabled: true})
 	wa := c.addWhatsApp()
 	c.mail.Faults().Add(vendors.Fault{Status: 550, Stage: "rcpt"})
 	c.change("c1", "15:00")
@@ -264,7 +270,7 @@ func TestFailuresLeadToTheNextMethodImmediately(t *testing.T) {
 
 func TestReminderBudgetSpansWeddings(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{PerDay: 1})
+	c := newChasing(t, messaging.Reminders{PerDay: 1})
 	for i, id := range []string{"c1", "c2"} {
 		c.change(id, "15:00")
 		c.mailed(i + 1)
@@ -275,7 +281,7 @@ func TestReminderBudgetSpansWeddings(t *testing.T) {
 	if types, _ := c.told("c2"); types[0] != event.WeddingCallNeeded || c.counts("wedsync_reminders_total", "over_budget") != 1 {
 		t.Errorf("the planner got %v", types)
 	}
-	c.florist("c2", func(r wedding.Row) bool { return r.CallNeeded })
+	c.florist("c2", func(r messaging.Row) bool { return r.CallNeeded })
 	c.advance(24 * time.Hour)
 	c.check(c.Weddings().AskAgain(t.Context(), "c2", "1"))
 	c.mailed(4)
@@ -283,12 +289,12 @@ func TestReminderBudgetSpansWeddings(t *testing.T) {
 
 func TestReplayedReminderHasCurrentFacts(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.change("c1", "15:00")
 	c.mailed(1)
 	c.mail.Faults().Add(vendors.Fault{Status: 550, Stage: "rcpt"})
 	for i := range 2 {
-		c.florist("c1", func(wedding.Row) bool { return true })
+		c.florist("c1", func(messaging.Row) bool { return true })
 		c.check(c.Weddings().AskAgain(t.Context(), "c1", "1"))
 		c.settle()
 		c.letters(i + 1)
@@ -304,17 +310,17 @@ func TestReplayedReminderHasCurrentFacts(t *testing.T) {
 	if !strings.Contains(text, "17:30") {
 		t.Errorf("the replay is %s", text)
 	}
-	c.answer(token, wedding.Answer{Via: "link"})
-	if _, err := c.Replay(t.Context(), letters[1].Seq); !errors.Is(err, actors.ErrSuperseded) {
+	c.answer(token, answers.Answer{Via: "link"})
+	if _, err := c.Replay(t.Context(), letters[1].Seq); !errors.Is(err, submit.ErrSuperseded) {
 		t.Errorf("a replay after the answer: %v", err)
 	}
 }
 
 func TestTurningRemindersOnPlansUpcomingWeddings(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.change("c1", "15:00")
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Delivered && r.NextReminder.IsZero() })
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Delivered && r.NextReminder.IsZero() })
 	c.emptied()
 	c.policy.Enabled = true
 	c.restart(c.configure)
@@ -325,9 +331,9 @@ func TestTurningRemindersOnPlansUpcomingWeddings(t *testing.T) {
 // The index is written before the record, so a crash can leave an entry that is due although its record is not.
 func TestDueEntryWithoutWorkIsRepaired(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.change("c1", "15:00")
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Delivered })
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	c.check(c.journal.Weddings().SaveEntry(t.Context(), "c1", []byte(`{"due":1}`)))
 	c.settle()
 	testkit.Eventually(t, "the entry to be written again", func() (any, bool) {
@@ -340,9 +346,9 @@ func TestDueEntryWithoutWorkIsRepaired(t *testing.T) {
 func TestCrashAfterAskingRepeatsNoQuestion(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	c := newChasing(t, wedding.Reminders{PerDay: 1})
+	c := newChasing(t, messaging.Reminders{PerDay: 1})
 	c.change("c1", "15:00")
-	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Delivered })
+	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	w, err := c.Weddings().Get(t.Context(), "c1")
 	c.check(err)
 	c.check(w.AskAgain(c.Weddings().Directory(), "1", c.now()))
@@ -359,7 +365,7 @@ func TestCrashAfterAskingRepeatsNoQuestion(t *testing.T) {
 		c.check(errors.Join(err, c.journal.Weddings().SaveEntry(t.Context(), "c1", entry)))
 		c.placement.set("n1")
 		c.restart(c.configure)
-		c.florist("c1", func(r wedding.Row) bool { return r.Reminders == 1 && !r.CallNeeded })
+		c.florist("c1", func(r messaging.Row) bool { return r.Reminders == 1 && !r.CallNeeded })
 		c.mailed(2)
 	}
 	if events := c.history(event.RemindersChannel + "c1"); len(events) != 1 || c.counts("wedsync_reminders_total", "over_budget") != 0 {
@@ -371,7 +377,7 @@ func TestClusterRemindersSurviveATakeover(t *testing.T) {
 	t.Parallel()
 	nodes := newNodes(t)
 	nodes.owners("n1")
-	c := &chasing{policy: wedding.Reminders{Enabled: true}}
+	c := &chasing{policy: messaging.Reminders{Enabled: true}}
 	nodes.clock = clock.NewManual(instant(t, "2027-06-05T12:00:00+02:00"))
 	c.node = nodes.join("n1", c.configure)
 	c.connectPeople()

@@ -3,8 +3,10 @@ package actors
 import (
 	"context"
 
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/actors/monitoring/health"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/actors/pipeline/egress"
@@ -24,7 +26,7 @@ type Peers interface {
 var _ Peers = (*peers.Peers)(nil)
 
 // PeerErrors lists, by code, the errors that must keep their identity when they are returned from another node.
-var PeerErrors = map[string]error{"not_owned": ErrNotOwned, "no_actor": keeper.ErrNoActor}
+var PeerErrors = map[string]error{"not_owned": delivery.ErrNoLeaseholder, "no_actor": keeper.ErrNoActor}
 
 // serve registers the handlers for requests from other nodes.
 func (s *System) serve(p Peers) {
@@ -33,7 +35,9 @@ func (s *System) serve(p Peers) {
 	p.Handle(health.Kind, s.health.Handler())
 	p.Handle(erasure.Kind, remote.Serve(s.eraser.Serve))
 	p.Handle(status.KindLive, remote.Serve(s.status.ServeLive))
-	p.Handle(kindActors, remote.Serve(func(ctx context.Context, q ActorQuery) (ActorList, error) { return s.actorsOf(ctx, s.cfg.Node, q) }))
+	p.Handle(kindActors, remote.Serve(func(ctx context.Context, q observer.ActorQuery) (observer.ActorList, error) {
+		return s.actorsOf(ctx, s.cfg.Node, q)
+	}))
 	if s.egress.Enabled() {
 		p.Handle(egress.Kind, remote.Serve(s.egress.Serve))
 	}

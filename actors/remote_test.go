@@ -13,6 +13,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -89,10 +91,10 @@ func TestClusterCommandsReachTheOwner(t *testing.T) {
 		}
 		first.health(id, func(h event.Health) bool { return h.State == event.Healthy && h.Waiting == 0 })
 	}
-	if _, err := second.Health(t.Context(), "nobody"); !errors.Is(err, actors.ErrUnknown) {
+	if _, err := second.Health(t.Context(), "nobody"); !errors.Is(err, routing.ErrUnknown) {
 		t.Errorf("an integration that is not there: %v, want ErrUnknown", err)
 	}
-	if _, _, err := first.Erase(t.Context(), actors.Erase{Wedding: "w1"}); err != nil {
+	if _, _, err := first.Erase(t.Context(), erasure.Erase{Wedding: "w1"}); err != nil {
 		t.Errorf("erasing: %v", err)
 	}
 
@@ -118,7 +120,7 @@ func TestClusterCommandsReachTheOwner(t *testing.T) {
 			t.Errorf("health of %s on the unreachable node: %v", id, err)
 		}
 	}
-	if _, _, err := first.Erase(t.Context(), actors.Erase{Wedding: "w1"}); !errors.Is(err, peers.ErrUnreachable) {
+	if _, _, err := first.Erase(t.Context(), erasure.Erase{Wedding: "w1"}); !errors.Is(err, peers.ErrUnreachable) {
 		t.Errorf("erasing while a node cannot be told: %v, want ErrUnreachable", err)
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -47,7 +49,7 @@ func (c *chasing) unreviewed() (ids []string) {
 
 func TestRemindersResumeAfterAReview(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{Enabled: true})
+	c := newChasing(t, messaging.Reminders{Enabled: true})
 	for _, id := range []string{"k1", "k2"} {
 		c.change(id, "15:00")
 		c.florist(id, reminded(0))
@@ -87,12 +89,12 @@ func TestRemindersResumeAfterAReview(t *testing.T) {
 
 func TestReminderInABackupIsNotSent(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.change("k1", "15:00")
-	c.florist("k1", func(r wedding.Row) bool { return r.State == wedding.Delivered })
+	c.florist("k1", func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	c.check(c.registry.Pause(t.Context(), "mail", event.Pause{Reason: "outage", By: "test", At: c.now()}))
 	c.check(c.Weddings().AskAgain(t.Context(), "k1", "1"))
-	c.florist("k1", func(r wedding.Row) bool { return r.Reminders == 1 })
+	c.florist("k1", func(r messaging.Row) bool { return r.Reminders == 1 })
 	c.restore()
 	c.check(c.registry.Resume(t.Context(), "mail"))
 	c.wantWaiting(1, 1)
@@ -131,7 +133,7 @@ func (c *chasing) review(id string) {
 
 func TestUnroutedEventsInABackupWaitForTheirOwnReviews(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.change("k1", "15:00")
 	c.wantWaiting(0, 1)
 	c.restore(func() {
@@ -164,7 +166,7 @@ func TestUnroutedEventsInABackupWaitForTheirOwnReviews(t *testing.T) {
 
 func TestAnAccountCountsItsAddressesUnreviewedDeliveries(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	_, err := c.registry.Put(t.Context(), event.Integration{
 		ID: "shop", Vendor: "email", Account: "planner", Owner: map[string]string{"supplierId": "1"}, Settings: []byte(`{"to":"shop@florist.test"}`),
 	})
@@ -186,7 +188,7 @@ func TestMessagesThatABackupLacksFollowTheReview(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
-			c := newChasing(t, wedding.Reminders{})
+			c := newChasing(t, messaging.Reminders{})
 			c.change("k1", "15:00")
 			c.wantWaiting(0, 1)
 			c.check(c.registry.Pause(t.Context(), "mail", event.Pause{Reason: "outage", By: "test", At: c.now()}))
@@ -238,7 +240,7 @@ func TestWebhookEndsOnACancellationThatPassedTheReview(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := newChasing(t, wedding.Reminders{})
+			c := newChasing(t, messaging.Reminders{})
 			hook := c.desk("supplier:dashboard:{supplierId}")
 			entry, _ := c.registry.Lookup("desk")
 			owned := entry.Integration

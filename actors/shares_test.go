@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -156,7 +157,7 @@ func TestQueueShareAfterRestartAndDrain(t *testing.T) {
 	if letters := n.refusedForShare("supplierId=studio"); len(letters) != 1 {
 		t.Fatalf("%d dead letters, want 1", len(letters))
 	}
-	_, err := n.Backfill(t.Context(), "studio", actors.Backfill{Run: "r", Since: time.Now().Add(-time.Hour), Until: time.Now().Add(time.Hour)})
+	_, err := n.Backfill(t.Context(), "studio", resend.Backfill{Run: "r", Since: time.Now().Add(-time.Hour), Until: time.Now().Add(time.Hour)})
 	if limit, ok := errors.AsType[*event.OwnerLimitError](err); !ok || limit.Setting != "owners.queuePercent" || len(n.letters(1)) != 1 {
 		t.Errorf("a backfill returned %v, want the limit and no further dead letters", err)
 	}

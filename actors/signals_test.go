@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -22,7 +22,7 @@ func TestURLFromAWebhookPassesTheGuard(t *testing.T) {
 	defer mock.Close()
 	strict := delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard(nil)})
 	defer strict.Close()
-	signal := &adapter.Signal{Kind: adapter.SignalCall, Call: &event.Call{HTTP: &event.HTTPCall{Method: http.MethodGet, URL: mock.URL}}}
+	signal := &contract.Signal{Kind: contract.SignalCall, Call: &event.Call{HTTP: &event.HTTPCall{Method: http.MethodGet, URL: mock.URL}}}
 
 	n := start(t, func(c *actors.Config) { c.Caller = strict })
 	n.whatsapp(func(*event.Integration, map[string]any) {})
@@ -65,7 +65,7 @@ func TestAnOwnersMarksAreBounded(t *testing.T) {
 	n := start(t)
 	n.whatsapp(func(in *event.Integration, _ map[string]any) { in.Owner = map[string]string{"supplierId": "7"} })
 	for i := range 210 {
-		if err := n.HandleSignal(t.Context(), "wa", &adapter.Signal{Kind: adapter.SignalOptOut, Address: fmt.Sprint("+33612345", 100+i)}); err != nil {
+		if err := n.HandleSignal(t.Context(), "wa", &contract.Signal{Kind: contract.SignalOptOut, Address: fmt.Sprint("+33612345", 100+i)}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -111,7 +112,7 @@ func TestSampleReportsFailingBodyExpression(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := n.Test(t.Context(), "hook", "")
-	if !errors.Is(err, actors.ErrUntestable) || !strings.Contains(err.Error(), "expression_failed: settings.body") {
+	if !errors.Is(err, contract.ErrUntestable) || !strings.Contains(err.Error(), "expression_failed: settings.body") {
 		t.Errorf("got %v, want ErrUntestable with the reason", err)
 	}
 }

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/queue/submit"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -139,8 +141,8 @@ func TestDeliver(t *testing.T) {
 		ev   *event.Event
 		want error
 	}{
-		"unknown": {"gone", mapped, actors.ErrUnknown}, "unsupported": {"studio", &other, adapter.ErrUnsupported},
-		"came of it": {"studio", &echo, actors.ErrPassedOver}, "not in the log": {"studio", &nowhere, nil},
+		"unknown": {"gone", mapped, routing.ErrUnknown}, "unsupported": {"studio", &other, contract.ErrUnsupported},
+		"came of it": {"studio", &echo, submit.ErrPassedOver}, "not in the log": {"studio", &nowhere, nil},
 	} {
 		if d, err := n.Deliver(t.Context(), c.id, c.ev); err == nil || c.want != nil && !errors.Is(err, c.want) {
 			t.Errorf("%s: %+v, %v, want %v", name, d, err, c.want)

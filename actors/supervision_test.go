@@ -7,11 +7,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func brittle(c *actors.Config) {
-	c.Restart = actors.RestartPolicy{Initial: time.Millisecond, Max: 5 * time.Millisecond, Budget: 2, Window: time.Minute}
+	c.Restart = job.RestartPolicy{Initial: time.Millisecond, Max: 5 * time.Millisecond, Budget: 2, Window: time.Minute}
 }
 
 // firsts removes duplicates. A call that is in flight when its actor crashes is repeated with the same ID.

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -155,8 +155,8 @@ func TestGivenUpDeliveryCanBeReplayed(t *testing.T) {
 	}
 	s.wantNotes(t, "b1", "d1")
 	for _, note := range []string{"a-bad", "b1", "unknown"} {
-		if err := giveUp(note); !errors.Is(err, actors.ErrCannotGiveUp) {
-			t.Errorf("giving up %s: got %v, want ErrCannotGiveUp", note, err)
+		if err := giveUp(note); !errors.Is(err, delivery.ErrCannotGiveUp) {
+			t.Errorf("giving up %s: got %v, want delivery.ErrCannotGiveUp", note, err)
 		}
 	}
 

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -44,7 +46,7 @@ func TestPlacementMovesShardsAway(t *testing.T) {
 	s.wait(t, 1)
 	n.placement.set("n2")
 	n.awaitShards()
-	if _, err := n.Health(t.Context(), "studio"); !errors.Is(err, actors.ErrNotOwned) {
+	if _, err := n.Health(t.Context(), "studio"); !errors.Is(err, delivery.ErrNoLeaseholder) {
 		t.Errorf("health of an integration elsewhere: %v", err)
 	}
 	n.publish("studio", "a", 1, 3)
@@ -172,7 +174,7 @@ func TestHealthChangesArePublished(t *testing.T) {
 func TestUnknownIntegration(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	if _, err := n.Health(t.Context(), "nobody"); !errors.Is(err, actors.ErrUnknown) {
+	if _, err := n.Health(t.Context(), "nobody"); !errors.Is(err, routing.ErrUnknown) {
 		t.Errorf("health: %v", err)
 	}
 	if _, err := n.Replay(t.Context(), 77); !errors.Is(err, journal.ErrNotFound) {

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 )
 
 // Test makes one real call immediately, even during a pause, and records nothing.
@@ -45,10 +45,10 @@ func TestSampleMessage(t *testing.T) {
 		t.Error(err)
 	}
 
-	if _, err := n.Test(t.Context(), "nobody", ""); !errors.Is(err, actors.ErrUnknown) {
+	if _, err := n.Test(t.Context(), "nobody", ""); !errors.Is(err, routing.ErrUnknown) {
 		t.Errorf("an unknown one: %v", err)
 	}
-	if _, err := n.Test(t.Context(), "studio", "x.y"); !errors.Is(err, actors.ErrUntestable) || !strings.Contains(err.Error(), "timeline.updated") {
+	if _, err := n.Test(t.Context(), "studio", "x.y"); !errors.Is(err, contract.ErrUntestable) || !strings.Contains(err.Error(), "timeline.updated") {
 		t.Errorf("no such sample: %v", err)
 	}
 	for _, in := range []event.Integration{
@@ -59,10 +59,10 @@ func TestSampleMessage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := n.Test(t.Context(), "board", ""); !errors.Is(err, actors.ErrUntestable) {
+	if _, err := n.Test(t.Context(), "board", ""); !errors.Is(err, contract.ErrUntestable) {
 		t.Errorf("a channel of our own: %v", err)
 	}
-	var missing *adapter.SettingsError
+	var missing *contract.SettingsError
 	if _, err := n.Test(t.Context(), "bare", ""); !errors.As(err, &missing) {
 		t.Errorf("without secrets: %v", err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -390,7 +391,7 @@ func TestReplayNeedsItsIntegration(t *testing.T) {
 	if err := n.registry.Delete(t.Context(), "studio"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Replay(t.Context(), seq); !errors.Is(err, actors.ErrUnknown) {
+	if _, err := n.Replay(t.Context(), seq); !errors.Is(err, routing.ErrUnknown) {
 		t.Errorf("replay without an integration: %v", err)
 	}
 }

@@ -9,6 +9,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -23,11 +27,11 @@ const (
 // florist's weddings. No mapping leads to her address.
 func newVerified(t *testing.T) (*chasing, []string) {
 	t.Helper()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.route("mail", "supplier:elsewhere", event.Target{})
 	ids := c.book(floristWeddings, true)
 	for i := range otherWeddings {
-		band := wedding.Participant{ID: "band", Owner: wedding.Owner{"supplierId": "2"}, Notify: new(true)}
+		band := team.Participant{ID: "band", Owner: facts.Owner{"supplierId": "2"}, Notify: new(true)}
 		c.check(c.Weddings().SetParticipant(t.Context(), c.edit(floristWeddings+i, "Barn"), band))
 	}
 	c.settle()
@@ -154,7 +158,7 @@ func TestChangeBeforeACrashReachesItsWeddings(t *testing.T) {
 			c.restartAfter(func() { c.placement.set("n1") })
 			c.wantFloristsChanged(before)
 			c.advance(12 * time.Hour) // her updates are held, to be sent together
-			c.allIn(wedding.Delivered, ids)
+			c.allIn(tracking.Delivered, ids)
 		})
 	}
 }
@@ -164,7 +168,7 @@ func TestSuppressionBeforeACrashReachesItsWeddings(t *testing.T) {
 	c, ids := newVerified(t)
 	c.restartAfter(c.mapFlorist)
 	before := c.notedConfiguration()
-	mail := c.florist(ids[0], func(r wedding.Row) bool { return len(r.Methods) == 1 }).Methods[0]
+	mail := c.florist(ids[0], func(r messaging.Row) bool { return len(r.Methods) == 1 }).Methods[0]
 	c.placement.set("n2")
 	c.awaitNoShards()
 	c.check(c.Weddings().SetSubscribed(t.Context(), mail, false))
@@ -190,9 +194,9 @@ func TestStartComparesAWeddingThatHasChanged(t *testing.T) {
 // An agency's contact gets a wedding's channel only while that wedding is the agency's, also if another wedding lists the channel.
 func TestStartComparesAWeddingWhoseChannelHasMovedToAnAgency(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.check(c.registry.Change(t.Context(), "iris", func(*registry.Stored) error { return nil }))
-	owner := wedding.Owner{"supplierId": event.AgencyID("iris", "1")}
+	owner := facts.Owner{"supplierId": event.AgencyID("iris", "1")}
 	mail, _ := c.registry.Lookup("mail")
 	in := mail.Copy()
 	in.Owner = owner
@@ -200,7 +204,7 @@ func TestStartComparesAWeddingWhoseChannelHasMovedToAnAgency(t *testing.T) {
 	c.check(err)
 	c.route("mail", "couple:updates:*", event.Target{})
 	first, second := c.edit(0, "Barn"), c.edit(1, "Barn")
-	florist := wedding.Participant{ID: "rosa", Owner: owner, Channels: []string{"couple:updates:" + first}, Notify: new(true)}
+	florist := team.Participant{ID: "rosa", Owner: owner, Channels: []string{"couple:updates:" + first}, Notify: new(true)}
 	c.check(c.Weddings().SetParticipant(t.Context(), second, florist))
 	c.restartAfter(func() {})
 	before := c.notedConfiguration()[second]

@@ -13,7 +13,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -39,7 +43,7 @@ func TestRepeatedNoteComesLast(t *testing.T) {
 
 func TestEarlyNoteLeavesWithManyLaterChanges(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	c.bookQuietly(1, event.Target{QuietHours: night})
 	c.advance(2 * time.Hour)
 	for i := range 20 { // more than a wedding remembers
@@ -58,13 +62,13 @@ func TestEarlyNoteLeavesWithManyLaterChanges(t *testing.T) {
 
 func TestBatchIsSplitIfAWeddingMovesToAnAgency(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(2, event.Target{QuietHours: night})
 	c.settle()
 	c.check(c.Weddings().Assign(t.Context(), ids[1], "iris"))
 	c.release(2, 9*time.Hour)
 	c.wantMails(2)
-	c.allIn(wedding.Delivered, ids)
+	c.allIn(tracking.Delivered, ids)
 }
 
 func TestShardsStartOnlyAfterTheWeddingsAreLoaded(t *testing.T) {
@@ -72,7 +76,7 @@ func TestShardsStartOnlyAfterTheWeddingsAreLoaded(t *testing.T) {
 	for _, slow := range []string{"wedding-index", "unreachable-addresses"} {
 		t.Run(slow, func(t *testing.T) {
 			t.Parallel()
-			c := newChasing(t, wedding.Reminders{})
+			c := newChasing(t, messaging.Reminders{})
 			ids := c.bookQuietly(2, event.Target{QuietHours: night})
 			c.settle()
 			c.check(c.Weddings().Assign(t.Context(), ids[1], "iris"))
@@ -111,7 +115,7 @@ func TestEndingQuietHoursReleasesAWeddingsOwnMessages(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+			c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 			id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
 			c.advance(2 * time.Hour)
 			test.cause(c, id)
@@ -132,7 +136,7 @@ func TestEndingQuietHoursReleasesAWeddingsOwnMessages(t *testing.T) {
 
 func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	var failures atomic.Int64
 	c.RewriteCommands(func(command keeper.Command) (keeper.Command, error) {
 		if _, ok := command.(*keeper.Report); ok && failures.Add(-1) >= 0 {
@@ -144,7 +148,7 @@ func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
 	c.advance(2 * time.Hour)
 	c.check(c.Weddings().Dismiss(t.Context(), id, "rosa", nil))
 	c.advance(time.Minute)
-	c.check(c.Weddings().SetParticipant(t.Context(), id, wedding.Participant{ID: "rosa", Owner: wedding.Owner{"supplierId": "1"}, Notify: new(true)}))
+	c.check(c.Weddings().SetParticipant(t.Context(), id, team.Participant{ID: "rosa", Owner: facts.Owner{"supplierId": "1"}, Notify: new(true)}))
 	c.settle()
 	failures.Store(4)
 	c.advance(9 * time.Hour)
@@ -157,7 +161,7 @@ func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
 func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 	t.Parallel()
 	for want, last := range map[string]string{"Barn": `"venue":"Barn"`, "Wedding details": `"cleared":["venue"]`} {
-		c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+		c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 		id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
 		c.advance(2 * time.Hour)
 		c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill","notes":"Boots"`})
@@ -165,7 +169,7 @@ func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 		c.advance(time.Minute)
 		w, err := c.Weddings().Get(t.Context(), id)
 		c.check(err)
-		c.check(c.Contacts().Correct(t.Context(), actors.ContactEditor{}, w, w.Active()[0], actors.ContactCorrection{Address: "rosa@blooms.test", Integration: "mail"}))
+		c.check(c.Contacts().Correct(t.Context(), contacts.Editor{}, w, w.Active()[0], contacts.Correction{Address: "rosa@blooms.test", Integration: "mail"}))
 		c.advance(9 * time.Hour)
 		c.wantMails(2)
 		text, _ := c.mailed(2)
@@ -179,12 +183,12 @@ func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 
 func TestBatchTakesAWaitingNote(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(2, event.Target{QuietHours: night})
 	c.advance(time.Minute)
 	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s1","venue":"Mill","notes":"Boots"`})
 	c.advance(10 * time.Hour)
-	c.allIn(wedding.Delivered, ids)
+	c.allIn(tracking.Delivered, ids)
 	var all string
 	for n := range c.mail.Counts().Taken { // there are two if the note leaves first
 		text, _ := c.mailed(n + 1)

@@ -12,9 +12,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -23,14 +28,14 @@ func (c *chasing) edit(n int, place string) string {
 	c.t.Helper()
 	id, start := fmt.Sprint("s", n), time.Date(2027, 7, 1+n, 14, 0, 0, 0, time.UTC)
 	w, err := c.Weddings().Get(c.t.Context(), id)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		w, err = &wedding.Wedding{ID: id}, nil
 	}
 	c.check(err)
 	text := func(s string) json.RawMessage { return fmt.Appendf(nil, "%q", s) }
-	draft, err := c.Weddings().Draft(w, actors.WeddingEdit{
+	draft, err := c.Weddings().Draft(w, weddings.Edit{
 		ID: id, Combine: true,
-		Changes: wedding.Changes{wedding.FactCouple: text("Pair " + id), wedding.FactStart: text(start.Format(time.RFC3339)), wedding.FactPlace: text(place)},
+		Changes: facts.Changes{facts.Couple: text("Pair " + id), facts.Start: text(start.Format(time.RFC3339)), facts.Place: text(place)},
 		Prepare: func(channel, eventType string, payload json.RawMessage) (*event.Event, error) {
 			now := c.now().UTC()
 			return &event.Event{V: 1, ID: fmt.Sprint("e", now.UnixNano()), Channel: channel, Type: eventType, Payload: payload, OccurredAt: now, AcceptedAt: now, Source: "api"}, nil
@@ -61,7 +66,7 @@ func (c *chasing) book(n int, notify bool) (ids []string) {
 	c.t.Helper()
 	for i := range n {
 		ids = append(ids, c.edit(i, "Boathouse"))
-		c.check(c.Weddings().SetParticipant(c.t.Context(), ids[i], wedding.Participant{ID: "rosa", Owner: wedding.Owner{"supplierId": "1"}, Notify: &notify}))
+		c.check(c.Weddings().SetParticipant(c.t.Context(), ids[i], team.Participant{ID: "rosa", Owner: facts.Owner{"supplierId": "1"}, Notify: &notify}))
 	}
 	return ids
 }
@@ -102,14 +107,14 @@ func (c *chasing) covers(n int, ids []string) string {
 	if !slices.Equal(linked, ids) {
 		c.t.Fatalf("mail %d has links for %v, want %v:\n%.3000s", n, linked, ids, text)
 	}
-	c.allIn(wedding.Delivered, ids)
+	c.allIn(tracking.Delivered, ids)
 	return text
 }
 
-func (c *chasing) allIn(state wedding.State, ids []string) {
+func (c *chasing) allIn(state tracking.State, ids []string) {
 	c.t.Helper()
 	for _, id := range ids {
-		c.florist(id, func(r wedding.Row) bool { return r.State == state })
+		c.florist(id, func(r messaging.Row) bool { return r.State == state })
 	}
 }
 
@@ -124,7 +129,7 @@ func (c *chasing) wantMails(n int) {
 
 func TestBatchForANewAddressIsSplitAndBouncesForEachWedding(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(27, event.Target{})
 	c.release(27, 2*time.Second)
 	first, second := 1, 2 // they are in different lanes
@@ -136,15 +141,15 @@ func TestBatchForANewAddressIsSplitAndBouncesForEachWedding(t *testing.T) {
 	c.wantMails(2)
 
 	c.bounce(c.mail.Received()[first-1])
-	c.allIn(wedding.Failed, ids[:25])
-	c.allIn(wedding.Delivered, ids[25:])
+	c.allIn(tracking.Failed, ids[:25])
+	c.allIn(tracking.Delivered, ids[25:])
 }
 
 func TestBatchWaitsForTheMorningAndLeavesOutWhatIsNoLongerNeeded(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(4, event.Target{QuietHours: night})
-	c.allIn(wedding.StatePending, ids)
+	c.allIn(tracking.StatePending, ids)
 	c.check(c.Weddings().Dismiss(t.Context(), ids[1], "rosa", nil))
 	c.check(c.Weddings().Dismiss(t.Context(), ids[2], "rosa", new(false)))
 	c.release(4, time.Hour)
@@ -152,14 +157,14 @@ func TestBatchWaitsForTheMorningAndLeavesOutWhatIsNoLongerNeeded(t *testing.T) {
 	c.covers(1, []string{ids[0], ids[3]})
 	c.wantMails(1)
 
-	c.check(c.Weddings().SetParticipant(t.Context(), ids[2], wedding.Participant{ID: "rosa", Owner: wedding.Owner{"supplierId": "1"}, Notify: new(true)}))
+	c.check(c.Weddings().SetParticipant(t.Context(), ids[2], team.Participant{ID: "rosa", Owner: facts.Owner{"supplierId": "1"}, Notify: new(true)}))
 	c.release(1, 2*time.Second)
 	c.covers(2, ids[2:3])
 }
 
 func TestBatchDoesNotHoldANearWedding(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, "2027-07-01T05:00:00+02:00", wedding.Reminders{})
+	c := newChasingAt(t, "2027-07-01T05:00:00+02:00", messaging.Reminders{})
 	ids := c.bookQuietly(3, event.Target{QuietHours: night})
 	c.covers(1, ids[:1])
 	c.release(2, 3*time.Hour)
@@ -168,12 +173,12 @@ func TestBatchDoesNotHoldANearWedding(t *testing.T) {
 
 func TestBatchOfImportedChangesCanBeReplayed(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	c.mail.Faults().Add(vendors.Fault{Status: 554, Stage: "data"})
 	ids := c.bookQuietly(3, event.Target{})
 	c.release(3, time.Minute)
 	letter := c.letters(1)[0]
-	c.allIn(wedding.Failed, ids)
+	c.allIn(tracking.Failed, ids)
 	c.mail.Faults().Clear()
 	_, err := c.Replay(t.Context(), letter.Seq)
 	c.check(err)
@@ -192,11 +197,11 @@ func TestBatchOfImportedChangesCanBeReplayed(t *testing.T) {
 
 func TestBatchFollowsACorrectedAddress(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
+	c := newChasing(t, messaging.Reminders{})
 	ids := c.book(3, false)
 	w, err := c.Weddings().Get(t.Context(), ids[1])
 	c.check(err)
-	c.check(c.Contacts().Correct(t.Context(), actors.ContactEditor{}, w, w.Active()[0], actors.ContactCorrection{Address: "rosa@blooms.test", Integration: "mail"}))
+	c.check(c.Contacts().Correct(t.Context(), contacts.Editor{}, w, w.Active()[0], contacts.Correction{Address: "rosa@blooms.test", Integration: "mail"}))
 	c.release(3, 2*time.Second)
 	if text := c.covers(1, ids); !strings.Contains(text, "rosa@blooms.test") {
 		t.Errorf("the mail has the wrong recipient:\n%.600s", text)

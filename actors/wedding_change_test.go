@@ -14,6 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -25,10 +27,10 @@ const (
 // announceToTeam moves the wedding "lena4", with one event on the channel of each supplier.
 func (n *node) announceToTeam(venue string) {
 	n.t.Helper()
-	n.announceToTeamAs(wedding.Owner{}, venue)
+	n.announceToTeamAs(facts.Owner{}, venue)
 }
 
-func (n *node) announceToTeamAs(author wedding.Owner, venue string) {
+func (n *node) announceToTeamAs(author facts.Owner, venue string) {
 	n.t.Helper()
 	now := n.now().UTC()
 	var copies []*event.Event
@@ -164,7 +166,7 @@ func TestSuppliersChangeFollowsTheEventThatAddsHer(t *testing.T) {
 	})
 	n.desk(teamPattern)
 	n.announce(news{channel: "supplier:dashboard:s1", payload: `"coupleId":"lena4",` + atBarn})
-	n.announceToTeamAs(wedding.Owner{wedding.SupplierVar: "s1"}, "Mill")
+	n.announceToTeamAs(facts.Owner{facts.SupplierVar: "s1"}, "Mill")
 	n.results(teamSize - 1) // the other channels are ahead of hers
 	release()
 	n.record("lena4", func(w *wedding.Wedding) bool { return w.Location() == "Mill" })
@@ -177,7 +179,7 @@ func TestLaneDoesNotWaitForTheReportOfASuccess(t *testing.T) {
 	release := sync.OnceFunc(func() { close(gate) })
 	defer release()
 	n.RewriteCommands(func(c keeper.Command) (keeper.Command, error) {
-		if r, ok := c.(*keeper.Report); ok && r.Report.Step == wedding.StepDelivered {
+		if r, ok := c.(*keeper.Report); ok && r.Report.Step == messaging.StepDelivered {
 			<-gate
 		}
 		return c, nil

@@ -13,7 +13,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
@@ -64,7 +66,7 @@ func TestPanicInAWeddingsRulesIsARestartAndDelaysNoDelivery(t *testing.T) {
 	var armed atomic.Bool
 	var log stackLog
 	n := start(t, func(c *actors.Config) {
-		c.Restart = actors.RestartPolicy{Initial: time.Hour, Max: time.Hour}
+		c.Restart = job.RestartPolicy{Initial: time.Hour, Max: time.Hour}
 		c.Logger = zerolog.New(&log)
 		c.Now = func() time.Time {
 			if armed.Load() && bytes.Contains(debug.Stack(), []byte(frame)) {
@@ -80,7 +82,7 @@ func TestPanicInAWeddingsRulesIsARestartAndDelaysNoDelivery(t *testing.T) {
 	armed.Store(true)
 	n.announce(news{payload: atMill})
 	d.await("Barn Mill")
-	n.awaitActor("the restart", actors.ActorQuery{Kind: "wedding", ID: "lena4"}, func(a actors.ActorStatus) bool {
+	n.awaitActor("the restart", observer.ActorQuery{Kind: "wedding", ID: "lena4"}, func(a observer.ActorStatus) bool {
 		return a.State == "running" && a.Restarts == 1 && a.LastPanic.Text == "a defect in the rules"
 	})
 	if restarts := n.restartsByKind()["wedding"]; restarts != 1 {

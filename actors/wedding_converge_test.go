@@ -10,7 +10,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -26,12 +27,12 @@ func TestWeddingSkipsOnlyWhatIsReplaced(t *testing.T) {
 		late         news
 		want, status string
 	}{
-		"an outdated event":          {news{payload: atBarn}, "Mill", wedding.Planned},
-		"a partly outdated event":    {news{payload: atBarn + `,"guestCount":70`}, "Mill Barn70 Mill", wedding.Planned},
-		"an outdated event's note":   {news{payload: atBarn + `,"notes":"no lilies"`}, "Mill Barn Mill", wedding.Planned},
-		"a cancellation":             {news{kind: "wedding.cancelled"}, "Mill wedding.cancelled", wedding.Cancelled},
-		"a booking's cancellation":   {news{kind: "booking.cancelled", payload: `"bookingId":"band"`}, "Mill booking.cancelled", wedding.Planned},
-		"an event with a bad number": {news{payload: atBarn + `,"capacity":"many"`}, "Mill Barn Mill", wedding.Planned},
+		"an outdated event":          {news{payload: atBarn}, "Mill", facts.Planned},
+		"a partly outdated event":    {news{payload: atBarn + `,"guestCount":70`}, "Mill Barn70 Mill", facts.Planned},
+		"an outdated event's note":   {news{payload: atBarn + `,"notes":"no lilies"`}, "Mill Barn Mill", facts.Planned},
+		"a cancellation":             {news{kind: "wedding.cancelled"}, "Mill wedding.cancelled", facts.Cancelled},
+		"a booking's cancellation":   {news{kind: "booking.cancelled", payload: `"bookingId":"band"`}, "Mill booking.cancelled", facts.Planned},
+		"an event with a bad number": {news{payload: atBarn + `,"capacity":"many"`}, "Mill Barn Mill", facts.Planned},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -163,7 +164,7 @@ func TestWeddingOutlivesItsActorAndARestart(t *testing.T) {
 	n.announce(news{payload: atMill})
 	n.converged("lena4", "Mill")
 	testkit.EventuallyEqual(t, "the actors of weddings", 0, func() int {
-		return len(n.Actors(t.Context(), []string{n.name}, actors.ActorQuery{Kind: "wedding"}).Items)
+		return len(n.Actors(t.Context(), []string{n.name}, observer.ActorQuery{Kind: "wedding"}).Items)
 	})
 	n.restart()
 	n.announce(news{payload: atBarn, late: time.Hour})

@@ -14,6 +14,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -131,7 +133,7 @@ func (n *node) announce(e news) uint64 {
 		Payload: json.RawMessage("{" + e.payload + "}"), OccurredAt: now.Add(-e.late), AcceptedAt: now, Source: "api",
 	}
 	if e.supplier != "" {
-		ev.Author = wedding.Owner{wedding.SupplierVar: e.supplier}
+		ev.Author = facts.Owner{facts.SupplierVar: e.supplier}
 	}
 	done, err := n.journal.Append(n.t.Context(), ev)
 	if err != nil {
@@ -156,8 +158,8 @@ func (n *node) record(id string, want func(*wedding.Wedding) bool) (w *wedding.W
 func (n *node) converged(id, place string) *wedding.Wedding {
 	n.t.Helper()
 	return n.record(id, func(w *wedding.Wedding) bool {
-		return w.Location() == place && !slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool {
-			return len(r.Pending)+len(r.Owed) > 0 || !w.Holding(r, wedding.FactPlace)
+		return w.Location() == place && !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool {
+			return len(r.Pending)+len(r.Owed) > 0 || !w.Holding(r, facts.Place)
 		})
 	})
 }
@@ -166,6 +168,6 @@ func (n *node) converged(id, place string) *wedding.Wedding {
 func (n *node) knows(place string) {
 	n.t.Helper()
 	n.record("lena4", func(w *wedding.Wedding) bool {
-		return slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return r.Holds[wedding.FactPlace].Value == place })
+		return slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return r.Holds[facts.Place].Value == place })
 	})
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -22,7 +24,7 @@ func TestWeddingAdmitsOnlyParticipants(t *testing.T) {
 			t.Parallel()
 			n := start(t, suppliersDecide)
 			sim := n.whatsapp(texts)
-			florist := wedding.Owner{wedding.SupplierVar: "7"}
+			florist := facts.Owner{facts.SupplierVar: "7"}
 			if _, err := n.registry.PutMapping(t.Context(), event.Mapping{
 				ID: "wa", Pattern: "supplier:dashboard:{supplierId}", Targets: []event.Target{{Integration: "wa", Recipients: []string{studio}}},
 			}); err != nil {
@@ -30,9 +32,9 @@ func TestWeddingAdmitsOnlyParticipants(t *testing.T) {
 			}
 			n.announce(news{payload: `"coupleName":"Lena & Ravi","venue":"Abbey"`, late: 2 * time.Hour})
 			n.converged("lena4", "Abbey")
-			record, place := wedding.PrivateID("lena4", florist), "Abbey"
+			record, place := facts.PrivateID("lena4", florist), "Abbey"
 			if participant {
-				if err := n.Weddings().SetParticipant(t.Context(), "lena4", wedding.Participant{ID: "7", Owner: florist}); err != nil {
+				if err := n.Weddings().SetParticipant(t.Context(), "lena4", team.Participant{ID: "7", Owner: florist}); err != nil {
 					t.Fatal(err)
 				}
 				record, place = "lena4", "Mill"
@@ -109,7 +111,7 @@ func TestWeddingStoreFullDoesNotStopDeliveries(t *testing.T) {
 	n.announce(news{payload: atBarn})
 	n.announce(news{payload: atMill})
 	d.await("Barn Mill")
-	if _, err := n.Weddings().Get(t.Context(), "lena4"); !errors.Is(err, wedding.ErrNotFound) {
+	if _, err := n.Weddings().Get(t.Context(), "lena4"); !errors.Is(err, facts.ErrNotFound) {
 		t.Errorf("reading the wedding: %v", err)
 	}
 }
@@ -151,9 +153,9 @@ func TestAFormerParticipantsEventCountsIfItWasAcceptedInTime(t *testing.T) {
 	n.statedAgo(0, first.Channel, "too-late", lens, `{"coupleId":"c7","venue":"Hall"}`)
 
 	at := func(place string) func(*wedding.Wedding) bool {
-		return func(w *wedding.Wedding) bool { return w != nil && w.Facts[wedding.FactPlace].Current().Value == place }
+		return func(w *wedding.Wedding) bool { return w != nil && w.Facts[facts.Place].Current().Value == place }
 	}
-	n.storedWedding(wedding.PrivateID("c7", lens), at("Hall"))
+	n.storedWedding(facts.PrivateID("c7", lens), at("Hall"))
 	if w := n.storedWedding("c7", at("Mill")); w.Admits(lens) {
 		t.Error("her event has made her a participant again")
 	}

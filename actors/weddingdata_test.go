@@ -17,7 +17,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/progress"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -46,7 +52,7 @@ func (n *node) storedWedding(id string, want func(*wedding.Wedding) bool) *weddi
 		var err error
 		w, err = n.Weddings().Get(n.t.Context(), id)
 		text, _ := json.Marshal(w)
-		return fmt.Sprint(string(text), err), (err == nil || errors.Is(err, wedding.ErrNotFound)) && want(w)
+		return fmt.Sprint(string(text), err), (err == nil || errors.Is(err, facts.ErrNotFound)) && want(w)
 	})
 	return w
 }
@@ -123,11 +129,11 @@ func TestWeddingsAreBuiltFromEventsOfAnEarlierRelease(t *testing.T) {
 	if _, err := n.Weddings().Get(ctx, "c9"); err != nil {
 		t.Fatalf("the last event is missing after the replay: %v", err)
 	}
-	hers := wedding.Owner{"supplierId": "florist"}
-	if w := n.storedWedding("c7", recordExists); !strings.Contains(w.Start().Text, "T14:") || w.Admits(hers) || !w.Admits(wedding.Owner{"supplierId": "lens"}) {
+	hers := facts.Owner{"supplierId": "florist"}
+	if w := n.storedWedding("c7", recordExists); !strings.Contains(w.Start().Text, "T14:") || w.Admits(hers) || !w.Admits(facts.Owner{"supplierId": "lens"}) {
 		t.Errorf("the wedding starts at %s and admits the florist: %t", w.Start().Text, w.Admits(hers))
 	}
-	n.storedWedding(wedding.PrivateID("c7", hers), recordExists)
+	n.storedWedding(facts.PrivateID("c7", hers), recordExists)
 	if !n.storedWedding("c8", recordExists).Admits(hers) {
 		t.Error("the product's own event did not make the florist a participant")
 	}
@@ -135,7 +141,7 @@ func TestWeddingsAreBuiltFromEventsOfAnEarlierRelease(t *testing.T) {
 		t.Errorf("the upgrade sent %+v", got)
 	}
 	letters := n.letters(2)
-	if _, err := n.Replay(t.Context(), letters[0].Seq); !errors.Is(err, actors.ErrSuperseded) {
+	if _, err := n.Replay(t.Context(), letters[0].Seq); !errors.Is(err, submit.ErrSuperseded) {
 		t.Errorf("replaying the outdated dead letter: %v", err)
 	}
 	if r := n.storedWedding("c9", recordExists).Recipients[0]; len(r.Holds) > 0 || len(r.Failures) == 0 {
@@ -172,7 +178,7 @@ func TestDamagedWeddingIsRebuiltAndReconciled(t *testing.T) {
 	}
 	n.awaitNoBacklog()
 	n.storedWedding("c7", func(w *wedding.Wedding) bool {
-		return w != nil && strings.Contains(w.Start().Text, "T14:") && w.Holding(w.Recipients[0], wedding.FactStart) && len(w.Recipients[0].Pending) == 0
+		return w != nil && strings.Contains(w.Start().Text, "T14:") && w.Holding(w.Recipients[0], facts.Start) && len(w.Recipients[0].Pending) == 0
 	})
 	if n.counts("wedsync_wedding_unapplied_total") == 0 {
 		t.Error("the metric counted nothing")
@@ -187,12 +193,12 @@ func TestExpiredWeddingsAreDeleted(t *testing.T) {
 	on := func(ids string, days int) string {
 		return fmt.Sprintf(`{%s,"ceremonyTime":%q}`, ids, time.Now().AddDate(0, 0, days).Format(time.RFC3339))
 	}
-	product, stranger := map[string]string{}, wedding.Owner{"supplierId": "band"}
+	product, stranger := map[string]string{}, facts.Owner{"supplierId": "band"}
 	n.statedAgo(0, "supplier:dashboard:lens:a", "past", product, on(`"weddingId":"w1","coupleId":"c1"`, -403))
 	n.statedAgo(0, "supplier:dashboard:lens:a", "upcoming", product, on(`"coupleId":"c2"`, 6))
 	n.statedAgo(0, "supplier:dashboard:band:a", "private", stranger, on(`"coupleId":"c2"`, -403))
 	n.results(2)
-	expired := []string{"w1", "c1", wedding.PrivateID("c2", stranger)}
+	expired := []string{"w1", "c1", facts.PrivateID("c2", stranger)}
 	for _, id := range expired {
 		n.storedWedding(id, recordExists)
 	}
@@ -218,7 +224,7 @@ func TestExpiredWeddingsAreDeleted(t *testing.T) {
 func TestErasureFollowsAliases(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	product, stranger := map[string]string{}, wedding.Owner{"supplierId": "band"}
+	product, stranger := map[string]string{}, facts.Owner{"supplierId": "band"}
 	n.statedAgo(0, "plans:a", "both", product, `{"weddingId":"w1","coupleId":"c1","venue":"Barn"}`)
 	n.storedWedding("c1", func(w *wedding.Wedding) bool { return w != nil && w.ID == "w1" })
 	n.statedAgo(0, "plans:a", "one", product, `{"weddingId":"w1","guestCount":80}`)
@@ -227,12 +233,12 @@ func TestErasureFollowsAliases(t *testing.T) {
 	n.storedWedding("w2", recordExists)
 
 	var exported []string
-	what := actors.Erase{Wedding: "c1", Only: true, Found: func(kind string, _ []byte) { exported = append(exported, kind) }}
+	what := erasure.Erase{Wedding: "c1", Only: true, Found: func(kind string, _ []byte) { exported = append(exported, kind) }}
 	if _, _, err := n.Erase(t.Context(), what); err != nil || !slices.Equal(exported, []string{"events", "events", "events", "weddings", "weddings"}) {
 		t.Errorf("the export has %q, %v", exported, err)
 	}
 	interrupted := errors.New("interrupted")
-	removed, _, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1", Finish: func(context.Context) error { return interrupted }})
+	removed, _, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c1", Finish: func(context.Context) error { return interrupted }})
 	if removed.Events != 3 || !errors.Is(err, interrupted) {
 		t.Fatalf("removed %+v, %v", removed, err)
 	}
@@ -242,7 +248,7 @@ func TestErasureFollowsAliases(t *testing.T) {
 	n.restart()
 	before := n.now()
 	var counts [2]int
-	_, _, err = n.Erase(t.Context(), actors.Erase{Wedding: "c1", CountWeddings: func(removed, left int) { counts = [2]int{removed, left} }})
+	_, _, err = n.Erase(t.Context(), erasure.Erase{Wedding: "c1", CountWeddings: func(removed, left int) { counts = [2]int{removed, left} }})
 	if err != nil || counts != [2]int{2, 0} {
 		t.Errorf("removed and left are %v, %v", counts, err)
 	}
@@ -254,7 +260,7 @@ func TestErasureFollowsAliases(t *testing.T) {
 	}
 	n.statedAgo(0, "plans:a", "last", product, `{"weddingId":"w4","venue":"Pier"}`)
 	n.storedWedding("w4", recordExists)
-	for _, id := range []string{"w1", "c1", wedding.PrivateID("w1", stranger)} {
+	for _, id := range []string{"w1", "c1", facts.PrivateID("w1", stranger)} {
 		n.storedWedding(id, recordIsGone)
 	}
 	n.storedWedding("w2", recordExists)
@@ -267,12 +273,12 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 	n := start(t)
 	const address = "ines@flowers.example"
 	w := &wedding.Wedding{V: event.Version, ID: "c1", Changed: time.Now()}
-	st := &wedding.Statement{Source: "client:" + address}
+	st := &facts.Statement{Source: "client:" + address}
 	st.Read(&event.Event{Seq: 1, Type: "timeline.updated", AcceptedAt: time.Now(), Payload: []byte(`{"venue":"Barn","schedule":[{"title":"Call ` + address + `"}]}`)}, nil)
 	w.Merge(time.Now(), st)
-	w.SetParticipant(wedding.Participant{ID: "9", Name: "Ines <" + address + ">", Owner: wedding.Owner{"supplierId": "9"}}, time.Now())
+	w.SetParticipant(team.Participant{ID: "9", Name: "Ines <" + address + ">", Owner: facts.Owner{"supplierId": "9"}}, time.Now())
 	for _, to := range []string{address, "paul@band.example"} {
-		w.Recipient(wedding.Address{Integration: "mail", To: to}).Delivered(st.Content("c1"), time.Now())
+		w.Recipient(tracking.Address{Integration: "mail", To: to}).Delivered(st.Content("c1"), time.Now())
 	}
 	data, err := event.Encode(w)
 	if err == nil {
@@ -282,11 +288,11 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 		t.Fatal(err)
 	}
 	var exported string
-	_, _, err = n.Erase(t.Context(), actors.Erase{Person: address, Only: true, Found: func(_ string, data []byte) { exported += string(data) }})
+	_, _, err = n.Erase(t.Context(), erasure.Erase{Person: address, Only: true, Found: func(_ string, data []byte) { exported += string(data) }})
 	if err != nil || !strings.Contains(exported, `"recipient"`) || strings.Contains(exported, "Barn") || strings.Contains(exported, "paul") {
 		t.Errorf("the export is %s, %v", exported, err)
 	}
-	if _, _, err := n.Erase(t.Context(), actors.Erase{Person: strings.ToUpper(address)}); err != nil {
+	if _, _, err := n.Erase(t.Context(), erasure.Erase{Person: strings.ToUpper(address)}); err != nil {
 		t.Fatal(err)
 	}
 	stored, err := n.journal.Weddings().Get(t.Context(), "c1")
@@ -323,7 +329,7 @@ func TestErasureOverwritesTheWeddingOnDisk(t *testing.T) {
 		}
 		return count
 	}
-	if _, _, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1"}); err != nil {
+	if _, _, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c1"}); err != nil {
 		t.Fatal(err)
 	}
 	if erased, kept := filesWith("Quillon"), filesWith("Zephyrine"); erased != 0 || kept != 2 {
@@ -336,14 +342,14 @@ func TestCouplesExportHasNoAnswersOrSecrets(t *testing.T) {
 	n := start(t)
 	record, _ := event.Encode(&wedding.Wedding{
 		V: event.Version, ID: "c1", Changed: n.now(), Secrets: []string{"hidden-secret"},
-		Participants: []*wedding.Participant{{ID: "band", Name: "Brass Five", Owner: wedding.Owner{"supplierId": "band"}}},
-		People:       map[string]*wedding.Person{"supplierId=band": {Answer: &wedding.Answer{Declined: true, Comment: "hidden-comment"}}},
+		Participants: []*team.Participant{{ID: "band", Name: "Brass Five", Owner: facts.Owner{"supplierId": "band"}}},
+		People:       map[string]*answers.Person{"supplierId=band": {Answer: &answers.Answer{Declined: true, Comment: "hidden-comment"}}},
 	})
 	if _, err := n.journal.Weddings().Save(t.Context(), "c1", record, 0); err != nil {
 		t.Fatal(err)
 	}
 	var exported string
-	_, _, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1", Only: true, Found: func(_ string, item []byte) { exported += string(item) }})
+	_, _, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c1", Only: true, Found: func(_ string, item []byte) { exported += string(item) }})
 	if err != nil || !strings.Contains(exported, "Brass Five") || strings.Contains(exported, "hidden") {
 		t.Errorf("the export has %s, %v", exported, err)
 	}

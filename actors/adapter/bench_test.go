@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 func BenchmarkEncode(b *testing.B) {
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		conn := adaptertest.Connected(b, vendor)
 		a, _ := adapter.Lookup(vendor)
 		ev := a.Describe().Samples[0]
@@ -27,7 +28,7 @@ func BenchmarkEncode(b *testing.B) {
 }
 
 func BenchmarkCall(b *testing.B) {
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		conn := adaptertest.Connected(b, vendor)
 		a, _ := adapter.Lookup(vendor)
 		ev := a.Describe().Samples[0]
@@ -72,7 +73,7 @@ func BenchmarkReceive(b *testing.B) {
 		if _, err := sim.Send(b.Context(), box.URL, sim.Webhooks()[0]); err != nil {
 			b.Fatal(err)
 		}
-		in, receiver, now := box.take()[0].in, conn.(adapter.Receiver), time.Now()
+		in, receiver, now := box.take()[0].in, conn.(contract.Receiver), time.Now()
 		b.Run(v.Name(), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -16,17 +16,17 @@ import (
 // A missing response is the vendor's fault. The caller fills in the reason.
 func TestNoResponse(t *testing.T) {
 	t.Parallel()
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		for _, a := range []*event.Answer{{}, {Err: errors.New("reset")}} {
-			if v := adaptertest.Connected(t, vendor).Classify(nil, a); v.Kind != adapter.KindRetry || !v.Fault || v.Reason != "" {
+			if v := adaptertest.Connected(t, vendor).Classify(nil, a); v.Kind != contract.KindRetry || !v.Fault || v.Reason != "" {
 				t.Errorf("%s: %+v", vendor, v)
 			}
 		}
 	}
 	// A 200 with a truncated body counts as delivered only for signed webhooks, whose body does not matter.
 	broken := &event.Answer{Status: 200, Err: errors.New("unexpected EOF"), Body: []byte(`{"ok":tr`)}
-	for vendor, want := range map[string]adapter.Kind{
-		"venuemaster": adapter.KindDelivered, "whatsapp": adapter.KindRetry, "slack": adapter.KindRetry,
+	for vendor, want := range map[string]contract.Kind{
+		"venuemaster": contract.KindDelivered, "whatsapp": contract.KindRetry, "slack": contract.KindRetry,
 	} {
 		if v := adaptertest.Connected(t, vendor).Classify(nil, broken); v.Kind != want {
 			t.Errorf("%s: %+v, want %s", vendor, v, want)
@@ -42,7 +42,7 @@ func TestRedirectsAreReported(t *testing.T) {
 			a := &event.Answer{Status: status, Header: http.Header{"Location": {"https://new.example.com/in?a=b\n"}}, Body: []byte("Moved")}
 			v := adaptertest.Connected(t, vendor).Classify(nil, a)
 			const want = "moved to https://new.example.com/in?a=b; "
-			if v.Kind != adapter.KindPause || !strings.HasPrefix(v.Detail, want) || v.Reason != "http_"+strconv.Itoa(status) {
+			if v.Kind != contract.KindPause || !strings.HasPrefix(v.Detail, want) || v.Reason != "http_"+strconv.Itoa(status) {
 				t.Errorf("%s, %d: %+v", vendor, status, v)
 			}
 		}
@@ -52,8 +52,8 @@ func TestRedirectsAreReported(t *testing.T) {
 // A 404 from a webhook endpoint may be temporary. From a REST API it means that the resource is gone.
 func TestMissingEndpoints(t *testing.T) {
 	t.Parallel()
-	for vendor, want := range map[string]adapter.Kind{"webhook": adapter.KindRetry, "irisworks": adapter.KindRetry, "tripleseat": adapter.KindDead} {
-		if v := adaptertest.Connected(t, vendor).Classify(nil, &event.Answer{Status: 404}); v.Kind != want || v.Fault != (want == adapter.KindRetry) {
+	for vendor, want := range map[string]contract.Kind{"webhook": contract.KindRetry, "irisworks": contract.KindRetry, "tripleseat": contract.KindDead} {
+		if v := adaptertest.Connected(t, vendor).Classify(nil, &event.Answer{Status: 404}); v.Kind != want || v.Fault != (want == contract.KindRetry) {
 			t.Errorf("%s: %+v, want %s", vendor, v, want)
 		}
 	}
@@ -79,7 +79,7 @@ func TestDetail(t *testing.T) {
 		t.Errorf("verdict %+v", v)
 	}
 	v = adaptertest.Connected(t, "studiocloud").Classify(nil, &event.Answer{Status: 301, Body: []byte("Moved")})
-	if v.Kind != adapter.KindPause || !strings.Contains(v.Detail, "redirects are not followed") {
+	if v.Kind != contract.KindPause || !strings.Contains(v.Detail, "redirects are not followed") {
 		t.Errorf("verdict %+v", v)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
@@ -23,7 +24,7 @@ import (
 // internalTarget is a channel vendor together with the real log that it publishes to.
 type internalTarget struct {
 	vendor string
-	conn   adapter.Connection
+	conn   contract.Connection
 	log    *journal.Journal
 	caller actors.LogCaller
 }
@@ -98,7 +99,7 @@ func (in *internalTarget) golden(t *testing.T, ev *event.Event) {
 	adaptertest.CheckGolden(t, filepath.Join(dir, ev.Type+".call.txt"), string(text)+"\n")
 }
 
-func (in *internalTarget) try(t *testing.T, caller actors.LogCaller, d *event.Delivery) adapter.Verdict {
+func (in *internalTarget) try(t *testing.T, caller actors.LogCaller, d *event.Delivery) contract.Verdict {
 	t.Helper()
 	call, err := in.conn.Call(d, time.Now())
 	if err != nil {
@@ -117,7 +118,7 @@ func (in *internalTarget) send(t *testing.T, ev *event.Event) {
 	}
 	d := in.delivery(t, ev)
 	for range 2 {
-		if v := in.try(t, in.caller, d); v.Kind != adapter.KindDelivered || v.Reason != "" {
+		if v := in.try(t, in.caller, d); v.Kind != contract.KindDelivered || v.Reason != "" {
 			t.Fatalf("verdict %+v, want delivered", v)
 		}
 	}
@@ -141,7 +142,7 @@ func (in *internalTarget) send(t *testing.T, ev *event.Event) {
 }
 
 // refused checks the verdict for a delivery that caller fails to publish.
-func (in *internalTarget) refused(t *testing.T, caller actors.LogCaller, ev *event.Event, kind adapter.Kind, fault bool, reason string) {
+func (in *internalTarget) refused(t *testing.T, caller actors.LogCaller, ev *event.Event, kind contract.Kind, fault bool, reason string) {
 	t.Helper()
 	v := in.try(t, caller, in.delivery(t, ev))
 	if v.Kind != kind || v.Fault != fault || v.Reason != reason || v.Reason != "" && v.Detail == "" {
@@ -152,18 +153,18 @@ func (in *internalTarget) refused(t *testing.T, caller actors.LogCaller, ev *eve
 func (in *internalTarget) tooLarge(t *testing.T) {
 	t.Helper()
 	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, in.vendor, event.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 4<<20)})
-	in.refused(t, in.caller, ev, adapter.KindDead, false, "event_too_large")
+	in.refused(t, in.caller, ev, contract.KindDead, false, "event_too_large")
 }
 
 func (in *internalTarget) full(t *testing.T) {
 	t.Helper()
 	small := actors.LogCaller{Log: openLog(t, journal.Config{EventBytes: 1 << 18})}
 	ev := adaptertest.WithPayload(t, adaptertest.SampleOf(t, in.vendor, event.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 200<<10)})
-	if v := in.try(t, small, in.delivery(t, ev)); v.Kind != adapter.KindDelivered {
+	if v := in.try(t, small, in.delivery(t, ev)); v.Kind != contract.KindDelivered {
 		t.Fatalf("verdict %+v", v)
 	}
 	ev.ID = "evt_next"
-	in.refused(t, small, ev, adapter.KindRetry, true, "log_full")
+	in.refused(t, small, ev, contract.KindRetry, true, "log_full")
 }
 
 func (in *internalTarget) closed(t *testing.T) {
@@ -172,5 +173,5 @@ func (in *internalTarget) closed(t *testing.T) {
 	if err := log.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	in.refused(t, actors.LogCaller{Log: log}, adaptertest.SampleOf(t, in.vendor, event.TypeTimelineUpdated), adapter.KindRetry, true, "")
+	in.refused(t, actors.LogCaller{Log: log}, adaptertest.SampleOf(t, in.vendor, event.TypeTimelineUpdated), contract.KindRetry, true, "")
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -20,7 +20,7 @@ func sampleProfile(client string) *event.Profile {
 }
 
 // profileDelivery returns the delivery of a client profile in the given sync.
-func (c *conformance) profileDelivery(t *testing.T, keeper adapter.ProfileKeeper, p *event.Profile, syncID string) *event.Delivery {
+func (c *conformance) profileDelivery(t *testing.T, keeper contract.ProfileKeeper, p *event.Profile, syncID string) *event.Delivery {
 	t.Helper()
 	body, err := keeper.EncodeProfile(p)
 	if err != nil {
@@ -33,7 +33,7 @@ func (c *conformance) profileDelivery(t *testing.T, keeper adapter.ProfileKeeper
 	})
 }
 
-func (c *conformance) goldenProfile(t *testing.T, conn adapter.Connection, keeper adapter.ProfileKeeper) {
+func (c *conformance) goldenProfile(t *testing.T, conn contract.Connection, keeper contract.ProfileKeeper) {
 	t.Helper()
 	d := c.profileDelivery(t, keeper, sampleProfile("cpl_7Qm2x"), "sync_1")
 	again := c.profileDelivery(t, keeper, sampleProfile("cpl_7Qm2x"), "sync_1")
@@ -50,12 +50,12 @@ func (c *conformance) goldenProfile(t *testing.T, conn adapter.Connection, keepe
 }
 
 // profiles sends two client profiles to the vendor, and then one of them again.
-func (c *conformance) profiles(t *testing.T, conn adapter.Connection, keeper adapter.ProfileKeeper) {
+func (c *conformance) profiles(t *testing.T, conn contract.Connection, keeper contract.ProfileKeeper) {
 	t.Helper()
 	sim := c.sim.(vendors.Keeper)
 	told := func(d *event.Delivery, want event.ProfileOutcome) {
 		t.Helper()
-		if v := c.try(t.Context(), t, conn, d); v.Kind != adapter.KindDelivered || v.Kept != want {
+		if v := c.try(t.Context(), t, conn, d); v.Kind != contract.KindDelivered || v.Kept != want {
 			t.Errorf("verdict %+v, want delivered and %s", v, want)
 		}
 	}
@@ -68,7 +68,7 @@ func (c *conformance) profiles(t *testing.T, conn adapter.Connection, keeper ada
 	d := c.profileDelivery(t, keeper, second, "sync_2")
 	for _, fault := range []vendors.Fault{{LoseAnswer: true}, {Status: 503}} {
 		remove := c.sim.Faults().Add(fault)
-		if v := c.try(t.Context(), t, conn, d); v.Kind != adapter.KindRetry || v.Kept != "" {
+		if v := c.try(t.Context(), t, conn, d); v.Kind != contract.KindRetry || v.Kept != "" {
 			t.Errorf("%+v: verdict %+v", fault, v)
 		}
 		remove()

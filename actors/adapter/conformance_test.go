@@ -110,7 +110,7 @@ func TestConformance(t *testing.T) {
 	t.Cleanup(sender.Close)
 	rep := &report{}
 	t.Run("vendors", func(t *testing.T) {
-		for _, name := range adapter.Vendors() {
+		for _, name := range contract.Vendors() {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
 				checkDescription(t, name)
@@ -193,7 +193,7 @@ func (c *conformance) run(t *testing.T) {
 	for i := range samples {
 		ev := &samples[i]
 		if _, booking := conn.(contract.Booking); booking {
-			if _, err := conn.Call(c.delivery(t, conn, ev), time.Now()); errors.Is(err, adapter.ErrUnsupported) {
+			if _, err := conn.Call(c.delivery(t, conn, ev), time.Now()); errors.Is(err, contract.ErrUnsupported) {
 				c.report.add(t, c.vendor, c.way.name, "send "+ev.Type, "needs a wedding") // the tests of the node send these
 				continue
 			}
@@ -201,7 +201,7 @@ func (c *conformance) run(t *testing.T) {
 		step("golden "+ev.Type, "same bytes", func(t *testing.T) { t.Helper(); c.golden(t, conn, ev) })
 		step("send "+ev.Type, "delivered", func(t *testing.T) { t.Helper(); c.send(t, conn, ev) })
 	}
-	if keeper, ok := conn.(adapter.ProfileKeeper); ok != a.Describe().Profiles {
+	if keeper, ok := conn.(contract.ProfileKeeper); ok != a.Describe().Profiles {
 		t.Errorf("it is described as one that keeps profiles: %v, and is one: %v", !ok, ok)
 	} else if ok {
 		step("golden profile", "same bytes", func(t *testing.T) { t.Helper(); c.goldenProfile(t, conn, keeper) })
@@ -212,15 +212,15 @@ func (c *conformance) run(t *testing.T) {
 	for _, f := range append(transportFaults(), c.way.faults...) {
 		step("fault "+f.name, verdictText(f.kind, f.faulted, f.after), func(t *testing.T) { t.Helper(); c.fault(t, conn, f) })
 	}
-	if p, ok := conn.(adapter.Prober); ok {
+	if p, ok := conn.(contract.Prober); ok {
 		step("probe", "delivered", func(t *testing.T) { t.Helper(); c.probe(t, conn, p) })
 	}
-	if _, ok := conn.(adapter.Receiver); ok {
+	if _, ok := conn.(contract.Receiver); ok {
 		c.webhooks(t, a, in, secrets, step)
 	}
 }
 
-func verdictText(kind adapter.Kind, faulted bool, after time.Duration) string {
+func verdictText(kind contract.Kind, faulted bool, after time.Duration) string {
 	s := kind.String()
 	if faulted {
 		s += ", vendor's fault"
@@ -231,7 +231,7 @@ func verdictText(kind adapter.Kind, faulted bool, after time.Duration) string {
 	return s
 }
 
-func (c *conformance) delivery(t *testing.T, conn adapter.Connection, ev *event.Event) *event.Delivery {
+func (c *conformance) delivery(t *testing.T, conn contract.Connection, ev *event.Event) *event.Delivery {
 	t.Helper()
 	body, err := conn.Encode(ev)
 	if err != nil {
@@ -265,7 +265,7 @@ func stored(t *testing.T, d *event.Delivery) *event.Delivery {
 }
 
 // fresh returns a delivery with a unique ID.
-func (c *conformance) fresh(t *testing.T, conn adapter.Connection) *event.Delivery {
+func (c *conformance) fresh(t *testing.T, conn contract.Connection) *event.Delivery {
 	t.Helper()
 	a, _ := adapter.Lookup(c.vendor)
 	ev := a.Describe().Samples[0]
@@ -274,7 +274,7 @@ func (c *conformance) fresh(t *testing.T, conn adapter.Connection) *event.Delive
 	return c.delivery(t, conn, &ev)
 }
 
-func (c *conformance) golden(t *testing.T, conn adapter.Connection, ev *event.Event) {
+func (c *conformance) golden(t *testing.T, conn contract.Connection, ev *event.Event) {
 	t.Helper()
 	d := c.delivery(t, conn, ev)
 	again := c.delivery(t, conn, ev)
@@ -291,22 +291,22 @@ func (c *conformance) golden(t *testing.T, conn adapter.Connection, ev *event.Ev
 }
 
 // try sends a delivery as the actor does.
-func (c *conformance) try(ctx context.Context, t *testing.T, conn adapter.Connection, d *event.Delivery) adapter.Verdict {
+func (c *conformance) try(ctx context.Context, t *testing.T, conn contract.Connection, d *event.Delivery) contract.Verdict {
 	t.Helper()
 	now := time.Now()
 	call, err := conn.Call(d, now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return conn.Classify(d, adapter.Exchange(ctx, conn, call, now, c.sender.Do))
+	return conn.Classify(d, contract.Exchange(ctx, conn, call, now, c.sender.Do))
 }
 
-func (c *conformance) send(t *testing.T, conn adapter.Connection, ev *event.Event) {
+func (c *conformance) send(t *testing.T, conn contract.Connection, ev *event.Event) {
 	t.Helper()
 	before := c.sim.Counts()
 	d := c.delivery(t, conn, ev)
 	for range 2 { // a retry has the same ID, so the vendor sees a duplicate
-		if v := c.try(t.Context(), t, conn, d); v.Kind != adapter.KindDelivered || v.Reason != "" {
+		if v := c.try(t.Context(), t, conn, d); v.Kind != contract.KindDelivered || v.Reason != "" {
 			t.Fatalf("verdict %+v, want delivered", v)
 		}
 	}
@@ -323,14 +323,14 @@ func (c *conformance) send(t *testing.T, conn adapter.Connection, ev *event.Even
 	}
 }
 
-func (c *conformance) unsupported(t *testing.T, a adapter.Adapter, conn adapter.Connection) {
+func (c *conformance) unsupported(t *testing.T, a contract.Adapter, conn contract.Connection) {
 	t.Helper()
 	ev := a.Describe().Samples[0]
 	ev.Type = "nobody.knows_this"
 	_, err := conn.Encode(&ev)
 	if takesAll := a.Describe().Sends == nil; takesAll && err != nil {
 		t.Errorf("it takes all types, but not %s: %v", ev.Type, err)
-	} else if !takesAll && err != adapter.ErrUnsupported { //nolint:errorlint // it must be the sentinel itself
+	} else if !takesAll && err != contract.ErrUnsupported { //nolint:errorlint // it must be the sentinel itself
 		t.Errorf("Encode(%s) gives %v, want ErrUnsupported", ev.Type, err)
 	}
 	for _, payload := range []string{``, `null`, `[]`, `"text"`, `{`} {
@@ -342,7 +342,7 @@ func (c *conformance) unsupported(t *testing.T, a adapter.Adapter, conn adapter.
 	}
 }
 
-func (c *conformance) wrongSecret(t *testing.T, a adapter.Adapter, in event.Integration, secrets event.Secrets) {
+func (c *conformance) wrongSecret(t *testing.T, a contract.Adapter, in event.Integration, secrets event.Secrets) {
 	t.Helper()
 	wrong := maps.Clone(secrets)
 	old := secrets.Current(c.way.outgoing).Reveal()
@@ -353,7 +353,7 @@ func (c *conformance) wrongSecret(t *testing.T, a adapter.Adapter, in event.Inte
 	}
 	before := c.sim.Counts().Taken
 	v := c.try(t.Context(), t, conn, c.fresh(t, conn))
-	if v.Kind != adapter.KindPause || v.Fault {
+	if v.Kind != contract.KindPause || v.Fault {
 		t.Errorf("verdict %+v, want pause, no fault", v)
 	}
 	if strings.Contains(v.Detail, flip(old)) {
@@ -376,7 +376,7 @@ func flip(s string) string {
 	return string(b)
 }
 
-func (c *conformance) fault(t *testing.T, conn adapter.Connection, f faultCase) {
+func (c *conformance) fault(t *testing.T, conn contract.Connection, f faultCase) {
 	t.Helper()
 	ctx := t.Context()
 	if f.fault.Hang { // cancel as soon as the request hangs
@@ -401,19 +401,19 @@ func (c *conformance) fault(t *testing.T, conn adapter.Connection, f faultCase) 
 	if taken := c.sim.Counts().Taken > before; taken != f.taken {
 		t.Errorf("the simulator took it: %v, want %v", taken, f.taken)
 	}
-	if v.Kind == adapter.KindInstead {
+	if v.Kind == contract.KindInstead {
 		d.Body = v.Instead
 	}
-	if v = c.try(t.Context(), t, conn, d); v.Kind != adapter.KindDelivered {
+	if v = c.try(t.Context(), t, conn, d); v.Kind != contract.KindDelivered {
 		t.Errorf("after the fault: verdict %+v, want delivered", v)
 	}
 	all := c.sim.Received()
-	if last := all[len(all)-1]; f.taken && f.kind != adapter.KindDelivered && last.Repeat == 0 {
+	if last := all[len(all)-1]; f.taken && f.kind != contract.KindDelivered && last.Repeat == 0 {
 		t.Errorf("the retry has another id than the try whose answer was lost")
 	}
 }
 
-func (c *conformance) probe(t *testing.T, conn adapter.Connection, p adapter.Prober) {
+func (c *conformance) probe(t *testing.T, conn contract.Connection, p contract.Prober) {
 	t.Helper()
 	before := c.sim.Counts()
 	now := time.Now()
@@ -421,11 +421,11 @@ func (c *conformance) probe(t *testing.T, conn adapter.Connection, p adapter.Pro
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := conn.Classify(nil, adapter.Exchange(t.Context(), conn, call, now, c.sender.Do)); v.Kind != adapter.KindDelivered {
+	if v := conn.Classify(nil, contract.Exchange(t.Context(), conn, call, now, c.sender.Do)); v.Kind != contract.KindDelivered {
 		t.Errorf("verdict %+v, want delivered", v)
 	}
 	defer c.sim.Faults().Add(vendors.Fault{Status: 503})()
-	if v := conn.Classify(nil, adapter.Exchange(t.Context(), conn, call, now, c.sender.Do)); v.Kind != adapter.KindRetry || !v.Fault {
+	if v := conn.Classify(nil, contract.Exchange(t.Context(), conn, call, now, c.sender.Do)); v.Kind != contract.KindRetry || !v.Fault {
 		t.Errorf("verdict %+v of a vendor that is down, want retry, fault", v)
 	}
 	if c.sim.Counts() != before {

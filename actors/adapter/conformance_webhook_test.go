@@ -11,13 +11,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // webhooks tests verification and decoding against the simulator's webhooks.
-func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integration, secrets event.Secrets, step func(string, string, func(*testing.T))) {
+func (c *conformance) webhooks(t *testing.T, a contract.Adapter, in event.Integration, secrets event.Secrets, step func(string, string, func(*testing.T))) {
 	t.Helper()
 	conn, err := a.Connect(in, secrets)
 	if err != nil {
@@ -34,7 +34,7 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 	}
 	step("all types received", "yes", func(t *testing.T) {
 		t.Helper()
-		if got := slices.Sorted(maps.Keys(seen)); !receives(a.Describe(), adapter.AnyType) && !slices.Equal(got, slices.Sorted(slices.Values(a.Describe().Receives))) {
+		if got := slices.Sorted(maps.Keys(seen)); !receives(a.Describe(), contract.AnyType) && !slices.Equal(got, slices.Sorted(slices.Values(a.Describe().Receives))) {
 			t.Errorf("the simulator's webhooks give %v, the adapter receives %v", got, a.Describe().Receives)
 		}
 	})
@@ -43,14 +43,14 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 		t.Helper()
 		sim.Faults().SpoilWebhooks(vendors.WebhookFault{WrongSignature: true})
 		defer sim.Faults().Clear()
-		c.refused(t, box, sim, adapter.CodeSignatureInvalid)
+		c.refused(t, box, sim, contract.CodeSignatureInvalid)
 	})
 	if c.vendor != "whatsapp" && c.vendor != "sms" && c.vendor != "email" { // these sign no timestamp, or retry for days
 		step("old webhook", "refused", func(t *testing.T) {
 			t.Helper()
 			sim.Faults().SpoilWebhooks(vendors.WebhookFault{Age: event.Duration(6 * time.Minute)})
 			defer sim.Faults().Clear()
-			c.refused(t, box, sim, adapter.CodeTimestampOld)
+			c.refused(t, box, sim, contract.CodeTimestampOld)
 		})
 	}
 	step("tampered webhook", "refused", func(t *testing.T) { t.Helper(); c.tampered(t, box, sim, conn) })
@@ -61,7 +61,7 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.refused(t, newInbox(t, bare), sim, adapter.CodeSignatureInvalid)
+		c.refused(t, newInbox(t, bare), sim, contract.CodeSignatureInvalid)
 	})
 	step("webhook during a rotation", "decoded", func(t *testing.T) {
 		t.Helper()
@@ -100,10 +100,10 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 			if err := sim.Handshake(t.Context(), box.URL); err != nil {
 				t.Error(err)
 			}
-			_, err := conn.(adapter.Handshaker).Handshake(url.Values{
+			_, err := conn.(contract.Handshaker).Handshake(url.Values{
 				"hub.mode": {"subscribe"}, "hub.challenge": {"1"}, "hub.verify_token": {"guess"},
 			})
-			var verify *adapter.VerifyError
+			var verify *contract.VerifyError
 			if !errors.As(err, &verify) {
 				t.Errorf("a wrong verify token gives %v", err)
 			}
@@ -111,7 +111,7 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 	}
 }
 
-func (c *conformance) webhook(t *testing.T, a adapter.Adapter, box *inbox, sim vendors.Sender, w vendors.Webhook, seen map[string]bool) {
+func (c *conformance) webhook(t *testing.T, a contract.Adapter, box *inbox, sim vendors.Sender, w vendors.Webhook, seen map[string]bool) {
 	t.Helper()
 	sent, err := sim.Send(t.Context(), box.URL, w)
 	if err != nil {
@@ -142,7 +142,7 @@ func (c *conformance) webhook(t *testing.T, a adapter.Adapter, box *inbox, sim v
 	if off := time.Since(m.OccurredAt); !m.OccurredAt.IsZero() && (off < -time.Hour || off > 10*365*24*time.Hour) {
 		t.Errorf("occurred at %s", m.OccurredAt)
 	}
-	if box.conn.(adapter.Receiver).ReplayWindow() <= 0 {
+	if box.conn.(contract.Receiver).ReplayWindow() <= 0 {
 		t.Error("the replay window is not positive")
 	}
 }
@@ -170,7 +170,7 @@ func (c *conformance) refused(t *testing.T, box *inbox, sim vendors.Sender, code
 		t.Fatal(err)
 	}
 	got := box.take()
-	var verify *adapter.VerifyError
+	var verify *contract.VerifyError
 	if len(got) != 1 || !errors.As(got[0].err, &verify) || verify.Code != code || verify.Error() == "" {
 		t.Fatalf("got %+v, want a VerifyError of code %s", got, code)
 	}
@@ -179,47 +179,47 @@ func (c *conformance) refused(t *testing.T, box *inbox, sim vendors.Sender, code
 	}
 }
 
-func (c *conformance) tampered(t *testing.T, box *inbox, sim vendors.Sender, conn adapter.Connection) {
+func (c *conformance) tampered(t *testing.T, box *inbox, sim vendors.Sender, conn contract.Connection) {
 	t.Helper()
 	if _, err := sim.Send(t.Context(), box.URL, sim.Webhooks()[0]); err != nil {
 		t.Fatal(err)
 	}
 	got := box.take()[0].in
-	r := conn.(adapter.Receiver)
-	check := func(what, code string, in *adapter.Inbound) {
+	r := conn.(contract.Receiver)
+	check := func(what, code string, in *contract.Inbound) {
 		t.Helper()
-		var verify *adapter.VerifyError
+		var verify *contract.VerifyError
 		if _, err := r.Verify(in, time.Now()); !errors.As(err, &verify) || verify.Code != code {
 			t.Errorf("%s: %v, want code %s", what, err, code)
 		}
 	}
 	body := slices.Clone(got.Body)
 	body[len(body)/2] ^= 1
-	check("another body", adapter.CodeSignatureInvalid, &adapter.Inbound{Header: got.Header, Body: body, URL: got.URL})
-	check("no headers", adapter.CodeSignatureMissing, &adapter.Inbound{Header: http.Header{}, Body: got.Body})
+	check("another body", contract.CodeSignatureInvalid, &contract.Inbound{Header: got.Header, Body: body, URL: got.URL})
+	check("no headers", contract.CodeSignatureMissing, &contract.Inbound{Header: http.Header{}, Body: got.Body})
 	for name := range got.Header {
 		switch name {
 		case "Webhook-Id", "Webhook-Timestamp", "Webhook-Signature", "X-Slack-Signature", "X-Slack-Request-Timestamp", "X-Hub-Signature-256", "X-Signature", "X-Twilio-Signature":
 			without := got.Header.Clone()
 			without.Del(name)
-			check("no "+name, adapter.CodeSignatureMissing, &adapter.Inbound{Header: without, Body: got.Body})
+			check("no "+name, contract.CodeSignatureMissing, &contract.Inbound{Header: without, Body: got.Body})
 		}
 		switch name {
 		case "Webhook-Signature", "X-Slack-Signature", "X-Hub-Signature-256", "X-Signature", "X-Twilio-Signature":
 			for _, bad := range []string{"v1,", "v1", "v0=", "sha256=", "v1,!!!", "v0=zz", "sha256=zz", "v2,x", " ", "v1,AAAA v1,BBBB"} {
 				h := got.Header.Clone()
 				h.Set(name, bad)
-				check("signature "+bad, adapter.CodeSignatureInvalid, &adapter.Inbound{Header: h, Body: got.Body, URL: got.URL})
+				check("signature "+bad, contract.CodeSignatureInvalid, &contract.Inbound{Header: h, Body: got.Body, URL: got.URL})
 			}
 		case "Webhook-Timestamp", "X-Slack-Request-Timestamp":
 			for stamp, code := range map[string]string{
-				"soon": adapter.CodeTimestampInvalid, "1.5": adapter.CodeTimestampInvalid, "": adapter.CodeSignatureMissing,
-				"0": adapter.CodeTimestampOld, "9223372036854775807": adapter.CodeTimestampOld, "-9223372036854775808": adapter.CodeTimestampOld,
-				strconv.FormatInt(time.Now().Add(time.Hour).Unix(), 10): adapter.CodeTimestampOld,
+				"soon": contract.CodeTimestampInvalid, "1.5": contract.CodeTimestampInvalid, "": contract.CodeSignatureMissing,
+				"0": contract.CodeTimestampOld, "9223372036854775807": contract.CodeTimestampOld, "-9223372036854775808": contract.CodeTimestampOld,
+				strconv.FormatInt(time.Now().Add(time.Hour).Unix(), 10): contract.CodeTimestampOld,
 			} {
 				h := got.Header.Clone()
 				h.Set(name, stamp)
-				check("timestamp "+stamp, code, &adapter.Inbound{Header: h, Body: got.Body, URL: got.URL})
+				check("timestamp "+stamp, code, &contract.Inbound{Header: h, Body: got.Body, URL: got.URL})
 			}
 		}
 	}

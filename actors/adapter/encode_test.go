@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -16,7 +16,7 @@ func TestStoredBody(t *testing.T) {
 	bot := adaptertest.Connect(t, "slack", `{"channel":"C1"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})
 	for _, body := range []string{``, `null`, `[]`, `7`} {
 		d := &event.Delivery{ID: "dlv_1", Body: json.RawMessage(body)}
-		for name, conn := range map[string]adapter.Connection{"whatsapp": adaptertest.Connected(t, "whatsapp"), "slack": bot} {
+		for name, conn := range map[string]contract.Connection{"whatsapp": adaptertest.Connected(t, "whatsapp"), "slack": bot} {
 			if call, err := conn.Call(d, time.Unix(1, 0)); err == nil {
 				t.Errorf("%s makes %s of the body %q", name, call.HTTP.Body, body)
 			}

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -60,7 +60,7 @@ func TestWebhookValueFormats(t *testing.T) {
 		},
 		{"webhook", `{"type":"invoice.PaymentFailed","timestamp":"2027-05-01T09:00Z","invoice":"i1"}`, "invoice.paymentfailed", `{"invoice":"i1"}`},
 	} {
-		got, err := adaptertest.Connected(t, c.vendor).(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(c.body)})
+		got, err := adaptertest.Connected(t, c.vendor).(contract.Receiver).Decode(&contract.Inbound{Header: http.Header{}, Body: []byte(c.body)})
 		if err != nil || len(got.Messages) != 1 || got.Messages[0].Type != c.eventType || string(got.Messages[0].Payload) != c.payload {
 			t.Errorf("%s becomes %+v, %v; want %s %s", c.body, got.Messages, err, c.eventType, c.payload)
 		}
@@ -80,7 +80,7 @@ func TestProfileDateFormats(t *testing.T) {
 			t.Errorf("%s: %v", given, err)
 		}
 		for vendor, field := range want {
-			if body, err := adaptertest.Connected(t, vendor).(adapter.ProfileKeeper).EncodeProfile(p); err != nil || !strings.Contains(string(body), field) {
+			if body, err := adaptertest.Connected(t, vendor).(contract.ProfileKeeper).EncodeProfile(p); err != nil || !strings.Contains(string(body), field) {
 				t.Errorf("%s is told %s, %v; want %s", vendor, body, err, field)
 			}
 		}

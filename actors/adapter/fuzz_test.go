@@ -36,12 +36,12 @@ func fuzzDecode(f *testing.F, vendor string) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	r := adaptertest.Connected(f, vendor).(adapter.Receiver)
+	r := adaptertest.Connected(f, vendor).(contract.Receiver)
 	d := a.Describe()
 	f.Fuzz(func(t *testing.T, body []byte, stamp string) {
-		got, err := r.Decode(&adapter.Inbound{Header: http.Header{"Webhook-Timestamp": {stamp}}, Body: body})
+		got, err := r.Decode(&contract.Inbound{Header: http.Header{"Webhook-Timestamp": {stamp}}, Body: body})
 		if err != nil {
-			var decode *adapter.DecodeError
+			var decode *contract.DecodeError
 			if !errors.As(err, &decode) {
 				t.Fatalf("%T: %v", err, err)
 			}
@@ -91,9 +91,9 @@ func FuzzVerify(f *testing.F) {
 	f.Add("", "-1", "v0=00ff", []byte(``))
 	f.Add("x", "9223372036854775807", "sha256=00", []byte(`{`))
 	f.Add("", "", "t=1773480413,v1=00,v1=g0", []byte(`{}`))
-	conns := map[string]adapter.Receiver{}
-	for _, vendor := range adapter.Vendors() {
-		if r, ok := adaptertest.Connected(f, vendor).(adapter.Receiver); ok {
+	conns := map[string]contract.Receiver{}
+	for _, vendor := range contract.Vendors() {
+		if r, ok := adaptertest.Connected(f, vendor).(contract.Receiver); ok {
 			conns[vendor] = r
 		}
 	}
@@ -103,8 +103,8 @@ func FuzzVerify(f *testing.F) {
 			"X-Slack-Request-Timestamp": {stamp}, "X-Slack-Signature": {signature}, "X-Hub-Signature-256": {signature}, "X-Signature": {signature},
 		}
 		for vendor, r := range conns {
-			_, err := r.Verify(&adapter.Inbound{Header: h, Body: body}, time.Unix(1773480413, 0))
-			var verify *adapter.VerifyError
+			_, err := r.Verify(&contract.Inbound{Header: h, Body: body}, time.Unix(1773480413, 0))
+			var verify *contract.VerifyError
 			if !errors.As(err, &verify) || verify.Code == "" {
 				t.Fatalf("%s takes it: %v", vendor, err)
 			}
@@ -114,14 +114,14 @@ func FuzzVerify(f *testing.F) {
 
 // FuzzConnect checks that any settings that Connect accepts can build a call.
 func FuzzConnect(f *testing.F) {
-	for i, vendor := range adapter.Vendors() {
+	for i, vendor := range contract.Vendors() {
 		settings, _ := adaptertest.ValidConfig(vendor)
 		f.Add(i, settings, adaptertest.TestSecret)
 	}
-	f.Add(slices.Index(adapter.Vendors(), "whatsapp"), `{"phone_number_id":"106540352242922","to":"+33612345678","mode":"text","templates":{"*":{"name":"x","parameters":["$title"]}}}`, "t")
-	f.Add(slices.Index(adapter.Vendors(), "slack"), `{"channel":"C1"}`, "xoxb-1")
+	f.Add(slices.Index(contract.Vendors(), "whatsapp"), `{"phone_number_id":"106540352242922","to":"+33612345678","mode":"text","templates":{"*":{"name":"x","parameters":["$title"]}}}`, "t")
+	f.Add(slices.Index(contract.Vendors(), "slack"), `{"channel":"C1"}`, "xoxb-1")
 	f.Fuzz(func(t *testing.T, which int, settings, secret string) {
-		all := adapter.Vendors()
+		all := contract.Vendors()
 		a, err := adapter.Lookup(all[(which%len(all)+len(all))%len(all)])
 		if err != nil {
 			t.Fatal(err)
@@ -133,7 +133,7 @@ func FuzzConnect(f *testing.F) {
 		}
 		for _, secrets := range given {
 			conn, err := a.Connect(event.Integration{ID: "i", Settings: json.RawMessage(settings)}, secrets)
-			var wrong *adapter.SettingsError
+			var wrong *contract.SettingsError
 			if err != nil {
 				if !errors.As(err, &wrong) || len(wrong.Problems) == 0 {
 					t.Fatalf("%T: %v", err, err)
@@ -174,7 +174,7 @@ func FuzzReceiptOf(f *testing.F) {
 
 // FuzzEncode checks that each adapter returns JSON or an EncodeError for any payload.
 func FuzzEncode(f *testing.F) {
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		a, err := adapter.Lookup(vendor)
 		if err != nil {
 			f.Fatal(err)
@@ -183,8 +183,8 @@ func FuzzEncode(f *testing.F) {
 			f.Add(ev.Type, []byte(ev.Payload))
 		}
 	}
-	conns := map[string]adapter.Connection{}
-	for _, vendor := range adapter.Vendors() {
+	conns := map[string]contract.Connection{}
+	for _, vendor := range contract.Vendors() {
 		conns[vendor] = adaptertest.Connected(f, vendor)
 	}
 	f.Fuzz(func(t *testing.T, eventType string, payload []byte) {
@@ -194,11 +194,11 @@ func FuzzEncode(f *testing.F) {
 		ev := event.Event{ID: "evt", Type: eventType, Payload: payload, WeddingID: "w", OccurredAt: time.Unix(1, 0)}
 		for vendor, conn := range conns {
 			body, err := conn.Encode(&ev)
-			var encode *adapter.EncodeError
+			var encode *contract.EncodeError
 			switch {
 			case err == nil && !json.Valid(body):
 				t.Fatalf("%s gives %s", vendor, body)
-			case err != nil && !errors.As(err, &encode) && !errors.Is(err, adapter.ErrUnsupported):
+			case err != nil && !errors.As(err, &encode) && !errors.Is(err, contract.ErrUnsupported):
 				t.Fatalf("%s: %T %v", vendor, err, err)
 			case err == nil:
 				if _, err := conn.Call(&event.Delivery{ID: "dlv_1", Body: body}, time.Unix(1, 0)); err != nil && !noChannel(err) && !needsWedding(conn, err) {
@@ -215,8 +215,8 @@ func FuzzClassify(f *testing.F) {
 	f.Add(400, []byte(`{"error":{"code":131047,"message":"x","error_data":{"details":"y"}}}`), "")
 	f.Add(200, []byte(`{"ok":false,"error":"ratelimited","needed":"chat:write"}`), "30")
 	f.Add(550, []byte("5.1.1 no such user\r\n"), "Wed, 21 Oct 2026 07:28:00 GMT")
-	conns := map[string]adapter.Connection{"bot": adaptertest.Connect(f, "slack", `{"channel":"C1"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})}
-	for _, vendor := range adapter.Vendors() {
+	conns := map[string]contract.Connection{"bot": adaptertest.Connect(f, "slack", `{"channel":"C1"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})}
+	for _, vendor := range contract.Vendors() {
 		conns[vendor] = adaptertest.Connected(f, vendor)
 	}
 	f.Fuzz(func(t *testing.T, status int, body []byte, retryAfter string) {
@@ -224,13 +224,13 @@ func FuzzClassify(f *testing.F) {
 		for vendor, conn := range conns {
 			for _, d := range []*event.Delivery{nil, {Body: json.RawMessage(`{"text":{},"template":{}}`)}} {
 				v := conn.Classify(d, a)
-				if v.Kind > adapter.KindInstead || len(v.Detail) > 1<<10 || v.RetryAfter < 0 || v.RetryAfter > event.MaxRetryAfter {
+				if v.Kind > contract.KindInstead || len(v.Detail) > 1<<10 || v.RetryAfter < 0 || v.RetryAfter > event.MaxRetryAfter {
 					t.Fatalf("%s: %+v", vendor, v)
 				}
-				if v.Kind == adapter.KindInstead && (d == nil || !json.Valid(v.Instead)) || v.Fault && v.Kind != adapter.KindRetry {
+				if v.Kind == contract.KindInstead && (d == nil || !json.Valid(v.Instead)) || v.Fault && v.Kind != contract.KindRetry {
 					t.Fatalf("%s: %+v", vendor, v)
 				}
-				if status != 0 && v.Kind != adapter.KindDelivered && v.Reason == "" {
+				if status != 0 && v.Kind != contract.KindDelivered && v.Reason == "" {
 					t.Fatalf("%s: no reason in %+v", vendor, v)
 				}
 			}
@@ -247,7 +247,7 @@ func FuzzToken(f *testing.F) {
 	f.Fuzz(func(t *testing.T, status int, body []byte) {
 		conn := adaptertest.Connected(t, "tripleseat")
 		made := false
-		answer := adapter.Exchange(t.Context(), conn, &event.Call{HTTP: &event.HTTPCall{}}, time.Unix(1, 0), func(_ context.Context, call *event.Call) *event.Answer {
+		answer := contract.Exchange(t.Context(), conn, &event.Call{HTTP: &event.HTTPCall{}}, time.Unix(1, 0), func(_ context.Context, call *event.Call) *event.Answer {
 			bearer, bears := call.HTTP.Header["Authorization"]
 			if made = bears; bears && (len(bearer[0]) <= len("Bearer ") || strings.ContainsAny(bearer[0], "\r\n")) {
 				t.Fatalf("a call bears %q", bearer)
@@ -258,13 +258,13 @@ func FuzzToken(f *testing.F) {
 			return &event.Answer{Status: status, Body: body}
 		})
 		v := conn.Classify(nil, answer)
-		if made != (v.Kind == adapter.KindDelivered) || len(v.Detail) > 1<<10 || v.Fault && v.Kind != adapter.KindRetry || !made && status != 0 && v.Reason == "" {
+		if made != (v.Kind == contract.KindDelivered) || len(v.Detail) > 1<<10 || v.Fault && v.Kind != contract.KindRetry || !made && status != 0 && v.Reason == "" {
 			t.Fatalf("answer %d %q: made %v, %+v", status, body, made, v)
 		}
 	})
 }
 
 // needsWedding reports whether a system that keeps records has refused a call because the event alone says too little.
-func needsWedding(conn adapter.Connection, err error) bool {
-	return contract.FormatOf(conn) != nil && (errors.As(err, new(*adapter.EncodeError)) || errors.Is(err, adapter.ErrUnsupported))
+func needsWedding(conn contract.Connection, err error) bool {
+	return contract.FormatOf(conn) != nil && (errors.As(err, new(*contract.EncodeError)) || errors.Is(err, contract.ErrUnsupported))
 }

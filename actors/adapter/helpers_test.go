@@ -11,12 +11,13 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
 // receives reports whether the vendor's description lists the event type under Receives.
-func receives(d adapter.Description, eventType string) bool {
-	return slices.Contains(d.Receives, eventType) || slices.Contains(d.Receives, adapter.AnyType)
+func receives(d contract.Description, eventType string) bool {
+	return slices.Contains(d.Receives, eventType) || slices.Contains(d.Receives, contract.AnyType)
 }
 
 func checkDescription(t *testing.T, vendor string) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 )
 
@@ -31,7 +31,7 @@ func TestInboundGolden(t *testing.T) {
 				t.Fatal(err)
 			}
 			vendor := strings.Split(filepath.ToSlash(file), "/")[1]
-			got, err := adaptertest.Connected(t, vendor).(adapter.Receiver).Decode(&adapter.Inbound{
+			got, err := adaptertest.Connected(t, vendor).(contract.Receiver).Decode(&contract.Inbound{
 				Header: http.Header{"Webhook-Timestamp": {"1773480413"}}, Body: body,
 			})
 			if err != nil {
@@ -114,11 +114,11 @@ func TestInboundRefused(t *testing.T) {
 		{"slack", `{"type":"event_callback","event":{"type":"message","user":"U1","channel":"C1"}}`, "event.ts"},
 		{"slack", `{"type":"event_callback","event":{"type":"reaction_added","user":"U1"}}`, "event_id"},
 	} {
-		got, err := adaptertest.Connected(t, test.vendor).(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(test.body)})
+		got, err := adaptertest.Connected(t, test.vendor).(contract.Receiver).Decode(&contract.Inbound{Header: http.Header{}, Body: []byte(test.body)})
 		if err == nil && len(got.Messages) > 0 {
 			err = got.Messages[0].Err
 		}
-		var decode *adapter.DecodeError
+		var decode *contract.DecodeError
 		if !errors.As(err, &decode) || decode.Field != test.field || decode.Reason == "" {
 			t.Errorf("%s %s: %v, want a DecodeError of field %q", test.vendor, test.body, err, test.field)
 		} else if !strings.Contains(decode.Error(), decode.Field) {
@@ -143,7 +143,7 @@ func TestInboundWithoutEvents(t *testing.T) {
 		{"tripleseat", `{"webhook_trigger_type":"UPDATE_BOOKING","booking":{"id":1}}`},
 		{"tripleseat", `{"webhook_trigger_type":"CHANGE_EVENT_GUEST_COUNTS","event":{"id":7,"guest_count":3}}`},
 	} {
-		got, err := adaptertest.Connected(t, test.vendor).(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(test.body)})
+		got, err := adaptertest.Connected(t, test.vendor).(contract.Receiver).Decode(&contract.Inbound{Header: http.Header{}, Body: []byte(test.body)})
 		if err != nil || len(got.Messages) != 0 {
 			t.Errorf("%s %s: %+v, %v; want no message", test.vendor, test.body, got, err)
 		}
@@ -157,14 +157,14 @@ func TestInboundTime(t *testing.T) {
 	for stamp, want := range map[string]time.Time{
 		"1773480413": time.Unix(1773480413, 0), "never": {}, "-5": {}, "253402300800": {},
 	} {
-		got, err := adaptertest.Connected(t, "venuemaster").(adapter.Receiver).Decode(&adapter.Inbound{
+		got, err := adaptertest.Connected(t, "venuemaster").(contract.Receiver).Decode(&contract.Inbound{
 			Header: http.Header{"Webhook-Timestamp": {stamp}}, Body: body,
 		})
 		if err != nil || !got.Messages[0].OccurredAt.Equal(want) {
 			t.Errorf("webhook-timestamp %s gives %v, %v; want %s", stamp, got.Messages, err, want)
 		}
 	}
-	got, err := adaptertest.Connected(t, "slack").(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(
+	got, err := adaptertest.Connected(t, "slack").(contract.Receiver).Decode(&contract.Inbound{Header: http.Header{}, Body: []byte(
 		`{"type":"event_callback","event_time":1773480413,"event":{"type":"message","user":"U1","channel":"C1","ts":"x"}}`)})
 	if err != nil || got.Messages[0].OccurredAt.Unix() != 1773480413 {
 		t.Errorf("a ts that is no time gives %v, %v; want event_time", got, err)
@@ -174,7 +174,7 @@ func TestInboundTime(t *testing.T) {
 func TestInboundTextIsTruncated(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("é", 5000)
-	got, err := adaptertest.Connected(t, "venuemaster").(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(
+	got, err := adaptertest.Connected(t, "venuemaster").(contract.Receiver).Decode(&contract.Inbound{Header: http.Header{}, Body: []byte(
 		`{"type":"capacity.changed","data":{"venue_id":"v","capacity":1,"reason":"` + long + `"}}`)})
 	if err != nil {
 		t.Fatal(err)

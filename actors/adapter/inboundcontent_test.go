@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -33,7 +33,7 @@ func TestUnknownTypesAreAcknowledged(t *testing.T) {
 		{"partyrental", invoice},
 		{"eventplanning", invoice},
 	} {
-		got, err := adaptertest.Connected(t, test.vendor).(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(test.body)})
+		got, err := adaptertest.Connected(t, test.vendor).(contract.Receiver).Decode(&contract.Inbound{Header: http.Header{}, Body: []byte(test.body)})
 		if err != nil || len(got.Messages)+len(got.Signals) != 0 || got.Reply == nil && got.Ignored == "" {
 			t.Errorf("%s %s: %+v, %v", test.vendor, test.body, got, err)
 		}

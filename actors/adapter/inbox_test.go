@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 )
 
@@ -19,18 +19,18 @@ type inbox struct {
 	*httptest.Server
 	mu   sync.Mutex
 	got  []arrival
-	conn adapter.Connection
+	conn contract.Connection
 }
 
 type arrival struct {
-	in       *adapter.Inbound
+	in       *contract.Inbound
 	id       string
 	err      error // from Verify
-	received adapter.Reception
+	received contract.Reception
 	decode   error
 }
 
-func newInbox(t testing.TB, conn adapter.Connection) *inbox {
+func newInbox(t testing.TB, conn contract.Connection) *inbox {
 	t.Helper()
 	box := &inbox{conn: conn}
 	box.Server = httptest.NewServer(http.HandlerFunc(box.serve))
@@ -39,7 +39,7 @@ func newInbox(t testing.TB, conn adapter.Connection) *inbox {
 }
 
 func (b *inbox) serve(w http.ResponseWriter, req *http.Request) {
-	if h, ok := b.conn.(adapter.Handshaker); ok && req.Method == http.MethodGet {
+	if h, ok := b.conn.(contract.Handshaker); ok && req.Method == http.MethodGet {
 		text, err := h.Handshake(req.URL.Query())
 		if err != nil {
 			w.WriteHeader(http.StatusForbidden)
@@ -50,8 +50,8 @@ func (b *inbox) serve(w http.ResponseWriter, req *http.Request) {
 	}
 	var body bytes.Buffer
 	_, _ = body.ReadFrom(req.Body)
-	a := arrival{in: &adapter.Inbound{Header: req.Header, Body: body.Bytes(), URL: req.Host + req.RequestURI}}
-	r := b.conn.(adapter.Receiver)
+	a := arrival{in: &contract.Inbound{Header: req.Header, Body: body.Bytes(), URL: req.Host + req.RequestURI}}
+	r := b.conn.(contract.Receiver)
 	if a.id, a.err = r.Verify(a.in, time.Now()); a.err == nil {
 		text := *a.in
 		if strings.HasPrefix(req.Header.Get("Content-Type"), "application/x-www-form-urlencoded") {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -19,7 +20,7 @@ func TestCallUsesMappingRecipient(t *testing.T) {
 	slack := adaptertest.Connect(t, "slack", `{"channel":"C024BE91L"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})
 	ev := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	for _, c := range []struct {
-		conn     adapter.Connection
+		conn     contract.Connection
 		to, want string
 		read     func(*event.Call) string
 	}{
@@ -62,7 +63,7 @@ func TestCallUsesMappingRecipient(t *testing.T) {
 
 func TestUnusableRecipientIsAnError(t *testing.T) {
 	t.Parallel()
-	var settings *adapter.SettingsError
+	var settings *contract.SettingsError
 	_, err := adaptertest.Connected(t, "slack").Call(&event.Delivery{ID: "dlv_1", Recipient: "#vendors", Body: []byte(`{}`)}, time.Now())
 	if !errors.As(err, &settings) || settings.Problems[0].Field != "secrets.bot_token" {
 		t.Errorf("an incoming webhook to another channel: %v", err)
@@ -71,12 +72,12 @@ func TestUnusableRecipientIsAnError(t *testing.T) {
 		t.Error("mail goes to nobody")
 	}
 	var addressers []string
-	for _, v := range adapter.Vendors() {
+	for _, v := range contract.Vendors() {
 		a, err := adapter.Lookup(v)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, ok := a.(adapter.Addresser); ok {
+		if _, ok := a.(contract.Addresser); ok {
 			addressers = append(addressers, v)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -80,7 +81,7 @@ func TestConnectionsPrintNoSecret(t *testing.T) {
 		plantedSecret, base64.StdEncoding.EncodeToString([]byte(plantedSecret)), fmt.Sprintf("%x", plantedSecret), fmt.Sprintf("%X", plantedSecret),
 		fmt.Sprintf("% x", plantedSecret), strings.Trim(bytes, "[]"), goBytes[strings.IndexByte(goBytes, '{')+1 : len(goBytes)-1],
 	}
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		if a, _ := adapter.Lookup(vendor); a.Describe().Internal { // it has no secrets
 			continue
 		}

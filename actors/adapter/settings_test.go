@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -42,7 +43,7 @@ func TestEmptySettings(t *testing.T) {
 // Every vendor rejects unknown fields and invalid JSON.
 func TestSettingsStrict(t *testing.T) {
 	t.Parallel()
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		settings, secrets := adaptertest.ValidConfig(vendor)
 		if got, text := adaptertest.Problems(t, vendor, settings, secrets); got != nil {
 			t.Fatalf("%s: %s", vendor, text)
@@ -182,11 +183,11 @@ func TestLookup(t *testing.T) {
 		"client-communications", "email", "eventplanning", "google-calendar", "irisworks", "partyrental", "project-management", "shootq", "slack", "sms", "studiocloud", "supplier-dashboards",
 		"timeline-coordination", "tripleseat", "venuemaster", "vsco", "webhook", "whatsapp",
 	}
-	if got := adapter.Vendors(); !slices.Equal(got, want) {
+	if got := contract.Vendors(); !slices.Equal(got, want) {
 		t.Errorf("vendors %v, want %v", got, want)
 	}
 	_, err := adapter.Lookup("fax")
-	var unknown *adapter.UnknownVendorError
+	var unknown *contract.UnknownVendorError
 	if !errors.As(err, &unknown) || unknown.Vendor != "fax" || !strings.Contains(err.Error(), "studiocloud") {
 		t.Errorf("Lookup(fax) gives %v", err)
 	}
@@ -200,9 +201,9 @@ func TestLookup(t *testing.T) {
 
 func TestKind(t *testing.T) {
 	t.Parallel()
-	for kind, want := range map[adapter.Kind]string{
-		adapter.KindRetry: "retry", adapter.KindDelivered: "delivered", adapter.KindPause: "pause",
-		adapter.KindDead: "dead", adapter.KindInstead: "instead", 77: "Kind(77)",
+	for kind, want := range map[contract.Kind]string{
+		contract.KindRetry: "retry", contract.KindDelivered: "delivered", contract.KindPause: "pause",
+		contract.KindDead: "dead", contract.KindInstead: "instead", 77: "Kind(77)",
 	} {
 		if got := fmt.Sprint(kind); got != want {
 			t.Errorf("kind %d is %q, want %q", kind, got, want)

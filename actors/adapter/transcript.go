@@ -3,6 +3,7 @@ package adapter
 import (
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/event"
@@ -20,7 +21,7 @@ type transcriber interface {
 // Transcribe returns the text of a delivery without its recipient, or nil if the connection is to a system. Links are left out,
 // because they let their holder answer for the recipient. Of a notice to the planner it returns only the heading, because
 // the rest quotes people's comments and lists other weddings.
-func Transcribe(conn Connection, d *event.Delivery) *event.Transcript {
+func Transcribe(conn contract.Connection, d *event.Delivery) *event.Transcript {
 	personal, ok := conn.(transcriber)
 	if !ok {
 		return nil

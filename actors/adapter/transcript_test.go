@@ -6,11 +6,12 @@ import (
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-func transcribe(t *testing.T, conn adapter.Connection, channel string, ev *event.Event) *event.Transcript {
+func transcribe(t *testing.T, conn contract.Connection, channel string, ev *event.Event) *event.Transcript {
 	t.Helper()
 	body, err := conn.Encode(ev)
 	if err != nil {
@@ -21,12 +22,12 @@ func transcribe(t *testing.T, conn adapter.Connection, channel string, ev *event
 
 func TestTranscriptsStateTheChangeWithoutTheToken(t *testing.T) {
 	t.Parallel()
-	conns := map[string]adapter.Connection{
+	conns := map[string]contract.Connection{
 		"a template that shows the token": adaptertest.ConnectWith(t, "whatsapp", map[string]any{"templates": map[string]any{
 			"timeline.updated": map[string]any{"name": "moved", "parameters": []string{"$couple", "$summary", "$token"}},
 		}}),
 	}
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		if a, _ := adapter.Lookup(vendor); a.Describe().Reach.Personal() {
 			conns[vendor] = adaptertest.Connected(t, vendor)
 		}

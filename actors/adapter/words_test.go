@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 )
@@ -20,7 +20,7 @@ const (
 // signalsOf decodes a webhook, and describes its signals. It fails if an event has the token.
 func signalsOf(t *testing.T, vendor, body string) string {
 	t.Helper()
-	got, err := adaptertest.Connected(t, vendor).(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(body)})
+	got, err := adaptertest.Connected(t, vendor).(contract.Receiver).Decode(&contract.Inbound{Header: http.Header{}, Body: []byte(body)})
 	if err != nil {
 		t.Fatalf("%s: %v", body, err)
 	}
@@ -34,7 +34,7 @@ func signalsOf(t *testing.T, vendor, body string) string {
 		if i > 0 && s.ID == got.Signals[0].ID {
 			t.Errorf("%s: two signals have the ID %q", body, s.ID)
 		}
-		kind := map[adapter.SignalKind]string{adapter.SignalOptIn: "in", adapter.SignalOptOut: "out", adapter.SignalIgnored: "warning"}[s.Kind]
+		kind := map[contract.SignalKind]string{contract.SignalOptIn: "in", contract.SignalOptOut: "out", contract.SignalIgnored: "warning"}[s.Kind]
 		if s.Automatic {
 			kind = "automatic"
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -56,7 +56,7 @@ func (d *Directory) Complete(p *team.Participant, methods []tracking.Method) *te
 }
 
 func isPhone(m tracking.Method) bool {
-	return adapter.ReachByKind(m.Kind).Address == event.AddressPhone && address.ResemblesPhone(m.Contact)
+	return contract.ReachByKind(m.Kind).Address == event.AddressPhone && address.ResemblesPhone(m.Contact)
 }
 
 // minNationalDigits is the length from which a number without a country code identifies a phone.

@@ -35,10 +35,10 @@ func (s *Service) Directory() *Directory {
 }
 
 // KindOf returns the kind of tracking.Method that the vendors of a category provide.
-func KindOf(c event.Category) string { return cmp.Or(adapter.ReachOf(c).Kind, tracking.KindSystem) }
+func KindOf(c event.Category) string { return cmp.Or(contract.ReachOf(c).Kind, tracking.KindSystem) }
 
 // rank orders methods by preference for reminders. Systems come last.
-func rank(m tracking.Method) int { return cmp.Or(adapter.ReachByKind(m.Kind).Rank, math.MaxInt) }
+func rank(m tracking.Method) int { return cmp.Or(contract.ReachByKind(m.Kind).Rank, math.MaxInt) }
 
 // Methods implements wedding.Directory.
 func (d *Directory) Methods(w *wedding.Wedding, p *team.Participant) (methods []tracking.Method) {
@@ -162,7 +162,7 @@ func (s *Service) ContactAt(in *event.Integration, a tracking.Address) string {
 		_ = json.Unmarshal(account.Integration.Settings, &settings) // the integration's own settings override these
 	}
 	_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
-	own, _ := settings[adapter.ReachOf(in.Category).Setting].(string)
+	own, _ := settings[contract.ReachOf(in.Category).Setting].(string)
 	return strings.TrimSpace(own)
 }
 

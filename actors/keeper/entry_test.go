@@ -12,6 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 func TestAFailedWriteDoesNotListAMergedWeddingAgain(t *testing.T) {
@@ -75,7 +77,7 @@ func TestARedirectedWriterLeavesNoEntry(t *testing.T) {
 	actor := o.NewKeeper("31", 1)
 	_, err := actor.ProcessOne(t.Context(), keeper.Request{
 		Name:    event.ParseWeddingName("31"),
-		Command: &keeper.SetParticipant{Participant: wedding.Participant{ID: "5", Owner: wedding.Owner{"supplierId": "5"}}},
+		Command: &keeper.SetParticipant{Participant: team.Participant{ID: "5", Owner: facts.Owner{"supplierId": "5"}}},
 	})
 	o.must(err)
 	_, err = o.Do(t.Context(), "32", o.statement("desk:north", `{"weddingId":32,"coupleId":31,"ceremonyTime":"2027-09-04"}`))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -127,8 +128,8 @@ func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
 }
 
 // Retrying reports that the vendor has refused an attempt, and that the planner must see this while the delivery is retried.
-func (s *Service) Retrying(ctx context.Context, d *event.Delivery, v adapter.Verdict) error {
-	refusal := &tracking.Refusal{Reason: v.Reason, Permanent: v.Kind != adapter.KindRetry}
+func (s *Service) Retrying(ctx context.Context, d *event.Delivery, v contract.Verdict) error {
+	refusal := &tracking.Refusal{Reason: v.Reason, Permanent: v.Kind != contract.KindRetry}
 	_, err := s.report(ctx, d, messaging.Report{Step: messaging.StepRefused, To: s.Addresses(d), Refusal: refusal}, nil, false)
 	return err
 }
@@ -207,7 +208,7 @@ func (s *Service) Addresses(d *event.Delivery) []tracking.Address {
 	if err != nil {
 		return one
 	}
-	if several, ok := conn.(adapter.Multicaster); ok {
+	if several, ok := conn.(contract.Multicaster); ok {
 		now := collect.Filter(several.Recipients(), func(to string) bool { return !slices.Contains(d.Later, to) })
 		return collect.Map(now, func(to string) tracking.Address { return tracking.Address{Integration: d.Integration, To: to} })
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -21,7 +22,7 @@ func (s *Service) SuppressionAddress(in *event.Integration, address string) supp
 	if account, ok := s.Registry.Lookup(in.Account); ok {
 		owner = account.Integration.Owner
 	}
-	c := suppression.Address{Kind: adapter.ReachOf(in.Category).Kind, To: address}
+	c := suppression.Address{Kind: contract.ReachOf(in.Category).Kind, To: address}
 	if len(owner) > 0 {
 		c.Owner = facts.Owner(owner).String()
 	}
@@ -92,9 +93,9 @@ func (s *Service) Refusals(ctx context.Context, d *event.Delivery) (refusing []s
 
 // NoteVerdict suppresses the one recipient of a delivery, if the vendor has reported a hard bounce or a STOP. It fails only
 // while the log is unavailable.
-func (s *Service) NoteVerdict(ctx context.Context, d *event.Delivery, v adapter.Verdict) error {
+func (s *Service) NoteVerdict(ctx context.Context, d *event.Delivery, v contract.Verdict) error {
 	reason := event.ReasonBounced
-	if v.Reason == event.ReasonOptedOut && adapter.ReachOf(d.Category).Resumes {
+	if v.Reason == event.ReasonOptedOut && contract.ReachOf(d.Category).Resumes {
 		reason = v.Reason
 	} else if !adapter.HardBounce(v) {
 		return nil

@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/metrics/observer"
@@ -131,7 +131,7 @@ func New(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) *Set {
 	for _, kind := range observer.Kinds() {
 		m.Restarts.WithLabelValues(kind)
 	}
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		m.latency.WithLabelValues(vendor) // rate() misses the first increase unless the series starts at 0
 		m.lateFailures.WithLabelValues(vendor)
 		m.Seconds.WithLabelValues(vendor)

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 )
@@ -28,7 +28,7 @@ func (r *Registry) Draft(in event.Integration) *Entry {
 // useAccount makes e use the settings and secrets of account. A nil account means that it does not exist.
 func (e *Entry) useAccount(account *Entry) {
 	if account == nil || !canShareAccount(&account.Integration, &e.Integration) {
-		e.accountErr = &adapter.SettingsError{Vendor: e.Integration.Vendor, Problems: []adapter.Problem{{
+		e.accountErr = &contract.SettingsError{Vendor: e.Integration.Vendor, Problems: []contract.Problem{{
 			Field: "account", Reason: e.Integration.Account + " is not an integration with the same vendor and its own account; create it, or name another one",
 		}}}
 		return
@@ -73,10 +73,10 @@ func (r *Registry) checkAccount(in *event.Integration) error {
 	}
 	var own map[string]json.RawMessage
 	_ = json.Unmarshal(in.Settings, &own) // the adapter reports invalid settings
-	var problems []adapter.Problem
+	var problems []contract.Problem
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		if !slices.Contains(ownSettings(), name) {
-			problems = append(problems, adapter.Problem{Field: fmt.Sprintf("settings.%.64s", name), Reason: "comes from the shared account " + in.Account + "; remove it here"})
+			problems = append(problems, contract.Problem{Field: fmt.Sprintf("settings.%.64s", name), Reason: "comes from the shared account " + in.Account + "; remove it here"})
 		}
 	}
 	return settingsError(in.Vendor, problems)
@@ -84,7 +84,7 @@ func (r *Registry) checkAccount(in *event.Integration) error {
 
 // settingsProblems validates the merged settings of an integration that shares an account. It returns nil if the
 // account is not usable yet.
-func (e *Entry) settingsProblems(a adapter.Adapter) error {
+func (e *Entry) settingsProblems(a contract.Adapter) error {
 	if e.accountErr != nil {
 		return nil
 	}

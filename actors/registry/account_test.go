@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -41,7 +41,7 @@ func TestAnIntegrationUsesTheAccountOfAnother(t *testing.T) {
 	put(t, n.Registry, event.Integration{
 		ID: "alice", Vendor: "email", Account: "planner", Owner: map[string]string{"supplierId": "42"}, Settings: json.RawMessage(`{"to":"alice@example.com","language":"de"}`),
 	})
-	var refused *adapter.SettingsError
+	var refused *contract.SettingsError
 	if _, err := mailOf(t, n, "alice"); !errors.As(err, &refused) || refused.Problems[0].Field != "account" {
 		t.Errorf("without the account: %v", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 )
@@ -24,15 +25,15 @@ import (
 
 // Callable is like Connection, for callers that will contact the vendor. It also returns an *adapter.SettingsError
 // if the secrets were entered for a different address, or if TLS is required and the address does not use it.
-func (e *Entry) Callable() (adapter.Connection, error) {
+func (e *Entry) Callable() (contract.Connection, error) {
 	conn, err := e.Connection()
 	if err != nil {
 		return nil, err
 	}
-	var problems []adapter.Problem
+	var problems []contract.Problem
 	if e.index.config.RequireTLS {
 		for _, to := range e.Plain() {
-			problems = append(problems, adapter.Problem{Field: "settings", Reason: "point to " + to + ", which does not use TLS; delivery.requireTLS forbids that"})
+			problems = append(problems, contract.Problem{Field: "settings", Reason: "point to " + to + ", which does not use TLS; delivery.requireTLS forbids that"})
 		}
 	}
 	called := e.complete(e.Integration)
@@ -43,7 +44,7 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(secrets)) {
 			if isTransmitted(e.Integration.Vendor, name) {
-				problems = append(problems, adapter.Problem{
+				problems = append(problems, contract.Problem{
 					Field: secretField + name, Reason: fmt.Sprintf("was entered for %s, not for %s; enter it again",
 						strings.Join(entered, " and "), strings.Join(addresses(&called), " and ")),
 				})
@@ -166,7 +167,7 @@ func addresses(in *event.Integration) (all []string) {
 // isTransmitted reports whether a secret is transmitted to the vendor, as opposed to being used only for signing.
 func isTransmitted(vendor, secret string) bool {
 	a, err := adapter.Lookup(vendor)
-	return err != nil || !slices.ContainsFunc(a.Describe().Secrets, func(f adapter.Field) bool { return f.Name == secret && f.Makeable })
+	return err != nil || !slices.ContainsFunc(a.Describe().Secrets, func(f contract.Field) bool { return f.Name == secret && f.Makeable })
 }
 
 // enteredFor returns the addresses that the stored secrets were entered for, if in adds a different address.

@@ -6,23 +6,24 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 )
 
 // ConnectionFor is like Connection, but the messages have the name, the appearance and the language of an agency. Use it
 // only to build them: it is not cached, so it cannot keep a vendor's tokens.
-func (e *Entry) ConnectionFor(agency string) (adapter.Connection, error) {
+func (e *Entry) ConnectionFor(agency string) (contract.Connection, error) {
 	conn, err := e.connect()
 	if agency == "" || err != nil || e.index.stored(agency) == nil {
 		return conn, err
 	}
 	if unbranded, ok := conn.(interface {
-		SignedBy(name string) adapter.Connection
+		SignedBy(name string) contract.Connection
 	}); ok {
 		return unbranded.SignedBy(e.index.stored(agency).merged.Name), nil
 	}
 	a, _ := adapter.Lookup(e.Integration.Vendor) // it has connected
 	takes := func(name string) bool {
-		return slices.ContainsFunc(a.Describe().Settings, func(f adapter.Field) bool { return f.Name == name })
+		return slices.ContainsFunc(a.Describe().Settings, func(f contract.Field) bool { return f.Name == name })
 	}
 	if !takes("planner") {
 		return conn, nil

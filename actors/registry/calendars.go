@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -39,7 +39,7 @@ func (r *Registry) disconnect(ctx context.Context, id string) error {
 	ctx, cancel := context.WithTimeout(ctx, disconnectTimeout)
 	defer cancel()
 	conn, _ := e.Callable()
-	if calendar, ok := conn.(adapter.Calendar); ok {
+	if calendar, ok := conn.(contract.Calendar); ok {
 		if err := calendar.Disconnect(ctx, r.config.Now()); err != nil {
 			return &InvalidError{What: "integration", ID: id, Err: fmt.Errorf("%w; try again, or disable the integration first to leave its calendar behind", err)}
 		}

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
@@ -23,7 +24,7 @@ type Entry struct {
 	Revision        uint64 // revision of the configuration; equals Integration.Revision
 	SecretsRevision uint64 // revision of the secrets; 0 if there are none
 
-	connect func() (adapter.Connection, error)
+	connect func() (contract.Connection, error)
 	secrets func() (event.Secrets, error)
 
 	// For an integration that shares an account; see account.go.
@@ -37,7 +38,7 @@ type Entry struct {
 // Connection returns the integration's adapter, bound to its settings and secrets. The result is computed on first
 // use and cached. An error means that the integration is misconfigured. It is an *adapter.SettingsError for
 // missing or invalid settings or secrets, an *adapter.UnknownVendorError, or an error that wraps ErrSeal.
-func (e *Entry) Connection() (adapter.Connection, error) { return e.connect() }
+func (e *Entry) Connection() (contract.Connection, error) { return e.connect() }
 
 // Check returns the error that Connection would return if the settings were replaced and values were added to the
 // current secrets. It stores nothing.
@@ -49,7 +50,7 @@ func (e *Entry) Check(settings json.RawMessage, values map[string]event.Secret) 
 }
 
 // connectWith connects a version of the integration that has its account's settings, with values added to its current secrets.
-func (e *Entry) connectWith(in event.Integration, values map[string]event.Secret) (adapter.Connection, error) {
+func (e *Entry) connectWith(in event.Integration, values map[string]event.Secret) (contract.Connection, error) {
 	a, err := adapter.Lookup(in.Vendor)
 	if err != nil {
 		return nil, err
@@ -66,7 +67,7 @@ func (e *Entry) connectWith(in event.Integration, values map[string]event.Secret
 	if r, ok := conn.(referrer); ok && err == nil {
 		r.UseReferenceKeys(e.index.config.Sealer.references)
 	}
-	if c, ok := conn.(adapter.Calendar); ok {
+	if c, ok := conn.(contract.Calendar); ok {
 		c.UseClient(e.index.config.Google)
 	}
 	if u, ok := conn.(tokenUser); ok && err == nil {
@@ -136,7 +137,7 @@ func (x *index) newEntry(in event.Integration, sealed []byte, secretsRevision ui
 		},
 		complete: func(in event.Integration) event.Integration { return in },
 	}
-	e.connect = sync.OnceValues(func() (adapter.Connection, error) {
+	e.connect = sync.OnceValues(func() (contract.Connection, error) {
 		if e.accountErr != nil {
 			return nil, e.accountErr
 		}

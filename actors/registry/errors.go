@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -38,11 +38,11 @@ func (e *InvalidError) Error() string {
 func (e *InvalidError) Unwrap() error { return e.Err }
 
 // settingsError returns an *adapter.SettingsError, or nil if there are no problems.
-func settingsError(vendor string, problems []adapter.Problem) error {
+func settingsError(vendor string, problems []contract.Problem) error {
 	if len(problems) == 0 {
 		return nil
 	}
-	return &adapter.SettingsError{Vendor: vendor, Problems: problems}
+	return &contract.SettingsError{Vendor: vendor, Problems: problems}
 }
 
 // storeError converts the error of a bucket write to a registry error.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -80,7 +80,7 @@ func (v *issuer) call(ctx context.Context, r *registry.Registry, id string) int 
 	if err != nil {
 		return 0
 	}
-	return adapter.Exchange(ctx, conn, &event.Call{HTTP: &event.HTTPCall{URL: "https://vendor.example.com/", Header: http.Header{}}}, now, v.do).Status
+	return contract.Exchange(ctx, conn, &event.Call{HTTP: &event.HTTPCall{URL: "https://vendor.example.com/", Header: http.Header{}}}, now, v.do).Status
 }
 
 // renew revokes the access token, and makes a call of "account" that must succeed.

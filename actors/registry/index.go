@@ -9,7 +9,7 @@ import (
 	"time"
 	"weak"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -63,7 +63,7 @@ type slot struct {
 
 func newIndex(config *Config) *index {
 	names := map[string]string{}
-	for _, v := range adapter.Vendors() {
+	for _, v := range contract.Vendors() {
 		names[v] = v
 	}
 	for _, c := range event.Categories() {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 )
@@ -72,18 +73,18 @@ func (r *Registry) check(in *event.Integration) error {
 }
 
 // settingsProblems returns the adapter's validation errors for the settings, and omits those for the secrets.
-func settingsProblems(a adapter.Adapter, in event.Integration, secrets event.Secrets) error {
+func settingsProblems(a contract.Adapter, in event.Integration, secrets event.Secrets) error {
 	return problemsIn(a, in, secrets, func(field string) bool { return !strings.HasPrefix(field, secretField) })
 }
 
 // problemsIn returns the adapter's validation errors for the wanted fields.
-func problemsIn(a adapter.Adapter, in event.Integration, secrets event.Secrets, wanted func(field string) bool) error {
+func problemsIn(a contract.Adapter, in event.Integration, secrets event.Secrets, wanted func(field string) bool) error {
 	_, err := a.Connect(in, secrets)
-	refused, ok := errors.AsType[*adapter.SettingsError](err)
+	refused, ok := errors.AsType[*contract.SettingsError](err)
 	if !ok {
 		return err
 	}
-	return settingsError(refused.Vendor, slices.DeleteFunc(refused.Problems, func(p adapter.Problem) bool { return !wanted(p.Field) }))
+	return settingsError(refused.Vendor, slices.DeleteFunc(refused.Problems, func(p contract.Problem) bool { return !wanted(p.Field) }))
 }
 
 // write stores a validated integration and waits until it is visible.
@@ -243,7 +244,7 @@ func (r *Registry) CheckAmong(m event.Mapping, integrations []event.Integration)
 }
 
 // categoryOf returns the vendor's category, or the given one if the vendor has none.
-func categoryOf(vendor adapter.Description, given event.Category) (event.Category, error) {
+func categoryOf(vendor contract.Description, given event.Category) (event.Category, error) {
 	switch {
 	case vendor.Category != "" && (given == "" || given == vendor.Category):
 		return vendor.Category, nil
@@ -261,7 +262,7 @@ func categoryOf(vendor adapter.Description, given event.Category) (event.Categor
 // vendorsIn returns the vendors that belong to a category. If it has none, they are the vendors whose integrations set
 // their own category.
 func vendorsIn(c event.Category) []string {
-	vendors := slices.DeleteFunc(adapter.Vendors(), func(v string) bool {
+	vendors := slices.DeleteFunc(contract.Vendors(), func(v string) bool {
 		a, err := adapter.Lookup(v)
 		return err != nil || a.Describe().Category != c
 	})

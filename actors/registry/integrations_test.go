@@ -11,7 +11,7 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -121,11 +121,11 @@ func TestPutRefuses(t *testing.T) {
 			t.Fatalf("%s: it was stored", name)
 		}
 	}
-	var unknown *adapter.UnknownVendorError
+	var unknown *contract.UnknownVendorError
 	if _, err := n.Put(t.Context(), event.Integration{ID: "x", Vendor: "nobody"}); !errors.As(err, &unknown) {
 		t.Errorf("unknown vendor: %v", err)
 	}
-	var settings *adapter.SettingsError
+	var settings *contract.SettingsError
 	if _, err := n.Put(t.Context(), event.Integration{ID: "x", Vendor: "studiocloud"}); !errors.As(err, &settings) || len(settings.Problems) != 1 {
 		t.Errorf("settings: %v; the secrets that are still missing must not be among the problems", err)
 	}

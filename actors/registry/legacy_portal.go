@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -38,5 +39,5 @@ func (r *route) withholds(eventType string, e *Entry) bool {
 		return false
 	}
 	vendor, err := adapter.Lookup(e.Integration.Vendor)
-	return err != nil || adapter.ReachOf(e.Integration.Category).Personal() || !slices.Contains(vendor.Describe().Sends, eventType)
+	return err != nil || contract.ReachOf(e.Integration.Category).Personal() || !slices.Contains(vendor.Describe().Sends, eventType)
 }

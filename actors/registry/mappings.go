@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -58,7 +59,7 @@ func checkRecipient(vendor, address string) error {
 	if err != nil {
 		return nil // the integration does not exist yet; a bad recipient will fail on delivery
 	}
-	to, ok := a.(adapter.Addresser)
+	to, ok := a.(contract.Addresser)
 	if !ok {
 		return fmt.Errorf("%s sends only to the destination in its settings; remove recipients", vendor)
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 )
@@ -75,7 +75,7 @@ func (r *Registry) plannerAccount(a *plannerAddress, channel string) *Entry {
 	for _, kind := range a.kinds {
 		for _, id := range r.SettingsOf(event.AgencyOfChannel(channel)).Accounts {
 			e, ok := r.Lookup(id)
-			usable := ok && adapter.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled
+			usable := ok && contract.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled
 			if usable && event.MayPlan(e.Integration.Owner, channel) {
 				return e
 			}
@@ -100,7 +100,7 @@ func (r *Registry) addPlanner(ev *event.Event, chosen []Match) []Match {
 		return chosen
 	}
 	all, fallback := r.addressesOfPlanners(event.AgencyOfChannel(ev.Channel))
-	toPerson := func(m Match) bool { return adapter.ReachOf(m.Entry.Integration.Category).Personal() }
+	toPerson := func(m Match) bool { return contract.ReachOf(m.Entry.Integration.Category).Personal() }
 	if fallback && (ev.Type == event.WeddingPreflight || slices.ContainsFunc(chosen, toPerson)) { // nobody has asked for a daily mail
 		return chosen
 	}

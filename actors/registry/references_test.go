@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
 // smsNode opens a node's registry with an SMS integration, and returns the integration's connection.
-func smsNode(t *testing.T, masterKey []byte, secrets *memory) adapter.Connection {
+func smsNode(t *testing.T, masterKey []byte, secrets *memory) contract.Connection {
 	t.Helper()
 	sealer, err := registry.NewSealer(masterKey)
 	if err != nil {
@@ -39,7 +40,7 @@ func smsNode(t *testing.T, masterKey []byte, secrets *memory) adapter.Connection
 }
 
 // smsReference returns the reference that conn sends with a message about the event at position 12.
-func smsReference(t *testing.T, conn adapter.Connection) string {
+func smsReference(t *testing.T, conn contract.Connection) string {
 	t.Helper()
 	call, err := conn.Call(&event.Delivery{ID: event.DeliveryID("c", "e", "texts"), Integration: "texts", EventSeq: 12, Body: json.RawMessage(`{"text":"x"}`)}, now)
 	if err != nil {
@@ -53,7 +54,7 @@ func smsReference(t *testing.T, conn adapter.Connection) string {
 	return reference
 }
 
-func acceptsReference(t *testing.T, conn adapter.Connection, integration, reference string) bool {
+func acceptsReference(t *testing.T, conn contract.Connection, integration, reference string) bool {
 	t.Helper()
 	payload := fmt.Appendf(nil, `{"status":"failed","reference":%q}`, reference)
 	_, ref, ok := adapter.ReceiptOf(&event.Event{Type: event.TypeDeliveryStatus, Source: "webhook:" + integration, Payload: payload})
@@ -61,7 +62,7 @@ func acceptsReference(t *testing.T, conn adapter.Connection, integration, refere
 		t.Fatalf("%s was read as %+v", reference, ref)
 	}
 	_, ok = conn.(interface {
-		VerifyReference(integration string, ref *adapter.Reference) (unmapped, ok bool)
+		VerifyReference(integration string, ref *contract.Reference) (unmapped, ok bool)
 	}).VerifyReference(integration, &ref)
 	return ok
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/semaphore"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/cluster/clock"
@@ -66,7 +66,7 @@ type Config struct {
 	Planner    Planner
 	Fixed      Settings // each field that is set takes precedence over the stored one
 	// Google is the client of the Google calendars that have none of their own.
-	Google adapter.OAuthClient
+	Google contract.OAuthClient
 	// Upgrade knows which releases the other nodes run. It is nil if there are none.
 	Upgrade *upgrade.Gate
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -118,6 +118,6 @@ func (m Match) Digests(eventType string) bool {
 		return false
 	}
 	conn, err := m.Entry.Connection()
-	_, can := conn.(adapter.Digester)
+	_, can := conn.(contract.Digester)
 	return err == nil && can
 }

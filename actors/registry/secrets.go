@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -102,7 +103,7 @@ func setSecrets(in event.Integration, secrets event.Secrets, values map[string]e
 		if n := len(v.Reveal()); n > MaxSecretBytes {
 			return fmt.Errorf("%s%.80s: has %d bytes; the maximum is %d", secretField, name, n, MaxSecretBytes)
 		}
-		at := slices.IndexFunc(known, func(f adapter.Field) bool { return f.Name == name })
+		at := slices.IndexFunc(known, func(f contract.Field) bool { return f.Name == name })
 		if at < 0 {
 			return fmt.Errorf("%s%.80s: %s has no such secret; its secrets are: %s", secretField, name, in.Vendor, fieldNames(known))
 		}
@@ -189,8 +190,8 @@ func cloneSecrets(secrets event.Secrets) event.Secrets {
 	return all
 }
 
-func fieldNames(fields []adapter.Field) string {
-	return cmp.Or(strings.Join(collect.Map(fields, func(f adapter.Field) string { return f.Name }), ", "), "none")
+func fieldNames(fields []contract.Field) string {
+	return cmp.Or(strings.Join(collect.Map(fields, func(f contract.Field) string { return f.Name }), ", "), "none")
 }
 
 // retireEvery is the interval between checks for expired secrets.

@@ -17,6 +17,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -25,7 +26,7 @@ import (
 type values = map[string]event.Secret
 
 // webhook signs a webhook as its sender would.
-func webhook(t *testing.T, secret string) *adapter.Inbound {
+func webhook(t *testing.T, secret string) *contract.Inbound {
 	t.Helper()
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 	if err != nil {
@@ -34,7 +35,7 @@ func webhook(t *testing.T, secret string) *adapter.Inbound {
 	body, at := []byte(`{}`), strconv.FormatInt(now.Unix(), 10)
 	mac := hmac.New(sha256.New, key)
 	fmt.Fprintf(mac, "msg_1.%s.%s", at, body)
-	return &adapter.Inbound{Body: body, Header: http.Header{
+	return &contract.Inbound{Body: body, Header: http.Header{
 		"Webhook-Id": {"msg_1"}, "Webhook-Timestamp": {at},
 		"Webhook-Signature": {"v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))},
 	}}
@@ -47,7 +48,7 @@ func verifies(t *testing.T, r *registry.Registry, id, secret string) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = c.(adapter.Receiver).Verify(webhook(t, secret), now)
+	_, err = c.(contract.Receiver).Verify(webhook(t, secret), now)
 	return err == nil
 }
 
@@ -64,7 +65,7 @@ func TestSecretsComeLater(t *testing.T) {
 	put(t, n.Registry, studio("s", "1"))
 	bare := lookup(t, n.Registry, "s")
 	_, err := bare.Connection()
-	var refused *adapter.SettingsError
+	var refused *contract.SettingsError
 	if !errors.As(err, &refused) || refused.Problems[0].Field != "secrets.signing" {
 		t.Fatalf("without secrets: %v", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -21,7 +22,7 @@ func checkForwarded(in *event.Integration, original, mapped *event.Event) error 
 	if event.Decode(in.Settings, &settings) == nil && strings.TrimSpace(settings["type"]) != "" {
 		return nil
 	}
-	return &adapter.EncodeError{
+	return &contract.EncodeError{
 		Reason: original.Type + " is reserved for wedsync's own events; remove the mapping's fields, or set another type in the integration",
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 )
@@ -24,7 +24,7 @@ func (r *Router) Message(match registry.Match, events []*event.Event) *Message {
 	now := r.Now().UTC()
 	d, _, err := r.Route(match, events[0], now)
 	conn, _ := match.Entry.ConnectionFor(events[0].Agency()) // Route has reported a misconfigured integration
-	if digester, ok := conn.(adapter.Digester); ok && err == nil && len(events) > 1 {
+	if digester, ok := conn.(contract.Digester); ok && err == nil && len(events) > 1 {
 		d.Body, err = digester.EncodeDigest(events)
 	}
 	if err != nil || addCall(&p, match.Entry, d, now) != nil {

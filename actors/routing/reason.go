@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/expression"
 	"github.com/wedsync/wedsync/actors/event/origin"
@@ -32,9 +32,9 @@ func Reason(err error) string {
 		return event.ReasonExpression
 	case errors.As(err, new(*panicError)):
 		return event.ReasonPanic
-	case errors.As(err, new(*adapter.SettingsError)):
+	case errors.As(err, new(*contract.SettingsError)):
 		return event.ReasonMisconfigured
-	case errors.Is(err, adapter.ErrUnsupported):
+	case errors.Is(err, contract.ErrUnsupported):
 		return event.ReasonUnsupported
 	default:
 		return event.ReasonEncode

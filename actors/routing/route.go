@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -30,7 +31,7 @@ func (r *Router) Route(match registry.Match, ev *event.Event, now time.Time) (d 
 		return d, skipped, err
 	}
 	d.Body, err = Encode(match, ev)
-	if errors.Is(err, adapter.ErrUnsupported) || ev.Undated && requiresStart(err) {
+	if errors.Is(err, contract.ErrUnsupported) || ev.Undated && requiresStart(err) {
 		return d, event.ReasonUnsupported, nil
 	}
 	return d, "", err
@@ -68,7 +69,7 @@ func (r *Router) agencyOfEvent(ev *event.Event, d *event.Delivery) string {
 }
 
 func requiresStart(err error) bool {
-	refused, ok := errors.AsType[*adapter.EncodeError](err)
+	refused, ok := errors.AsType[*contract.EncodeError](err)
 	return ok && refused.Field == "ceremonyTime"
 }
 
@@ -87,7 +88,7 @@ func NewDelivery(ev *event.Event, in *event.Integration, vars map[string]string,
 }
 
 // ReceiptOf returns the delivery receipt in an event from an integration's webhook, or nil if there is none.
-func (r *Router) ReceiptOf(ev *event.Event) (*event.Receipt, adapter.Reference) {
+func (r *Router) ReceiptOf(ev *event.Event) (*event.Receipt, contract.Reference) {
 	receipt, ref, ok := adapter.ReceiptOf(ev)
 	if !ok {
 		return nil, ref

@@ -5,11 +5,12 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Admits reports whether an owner may see and change the wedding. A nil owner is the product itself. For a key, an
 // integration or a portal link, pass its [event.Principal].
-func (w *Wedding) Admits(owner Owner) bool {
+func (w *Wedding) Admits(owner facts.Owner) bool {
 	switch {
 	case len(owner) == 0, w.PlannedBy(owner):
 		return true
@@ -20,7 +21,7 @@ func (w *Wedding) Admits(owner Owner) bool {
 }
 
 // AdmitsAuthor reports whether a statement's author may change the wedding, or still could when the statement was accepted.
-func (w *Wedding) AdmitsAuthor(s *Statement) bool {
+func (w *Wedding) AdmitsAuthor(s *facts.Statement) bool {
 	return w.Admits(s.Author) || w.RemovedSince(s.Author, s) && w.hasParties(s.Author)
 }
 
@@ -36,7 +37,7 @@ type parties struct {
 
 // include reports whether the wedding has every couple, agency, supplier and venue that an owner names. Naming a further
 // one therefore only narrows the owner's access. Any other variable names a part of the owner, such as a team.
-func (p parties) include(owner Owner) bool {
+func (p parties) include(owner facts.Owner) bool {
 	for name, id := range owner {
 		if !p.allow(name, id) {
 			return false
@@ -51,15 +52,15 @@ func (p parties) allow(name, id string) bool {
 	case slices.ContainsFunc(p.participants, has):
 		return true
 	case event.IsCoupleVar(name):
-		return p.couple.belongsTo(Owner{name: id})
+		return p.couple.belongsTo(facts.Owner{name: id})
 	case name == event.AgencyVar:
 		return p.agency == "" || p.agency == id // a product without agencies may use the variable for its own purposes
 	}
-	return name != SupplierVar && name != venueVar
+	return name != facts.SupplierVar && name != venueVar
 }
 
 // hasParties reports whether the wedding has every party that an owner names. The owner must be a participant or a part of one.
-func (w *Wedding) hasParties(owner Owner) bool {
+func (w *Wedding) hasParties(owner facts.Owner) bool {
 	if len(owner) == 1 {
 		return true
 	}
@@ -71,7 +72,7 @@ func (w *Wedding) hasParties(owner Owner) bool {
 }
 
 // hasParties reports whether the entry's wedding has every party that an owner names. A private wedding has only its owner.
-func (e *Entry) hasParties(owner Owner) bool {
+func (e *Entry) hasParties(owner facts.Owner) bool {
 	if len(owner) == 1 || e.Private != "" {
 		return true
 	}

@@ -5,16 +5,19 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // isAgency reports whether the owner is the given agency.
-func isAgency(o Owner, agency string) bool {
+func isAgency(o facts.Owner, agency string) bool {
 	return agency != "" && len(o) == 1 && o[event.AgencyVar] == agency
 }
 
 // PlannedBy reports whether an owner is the wedding's agency, which sees and changes everything in it.
-func (w *Wedding) PlannedBy(owner Owner) bool { return isAgency(owner, w.Agency) }
+func (w *Wedding) PlannedBy(owner facts.Owner) bool { return isAgency(owner, w.Agency) }
 
 // CreatedBy reports whether an agency has chosen all IDs of the wedding, so that the product has none for it.
 func (w *Wedding) CreatedBy(agency string) bool {
@@ -36,7 +39,7 @@ func (w *Wedding) Assign(agency string) *event.FieldError {
 	}
 	if w.Agency != "" && w.Agency != agency {
 		w.forgetCorrespondence()
-		w.Draft = Draft{Saves: w.Draft.Saves + 1}
+		w.Draft = editing.Draft{Saves: w.Draft.Saves + 1}
 		w.team().ForgetFormer(w.Agency)
 		w.releaseIDs(w.Agency)
 	}
@@ -53,7 +56,7 @@ func (w *Wedding) releaseIDs(agency string) {
 	w.forgetDuplicates(chosen)
 	w.CoupleIDs = slices.DeleteFunc(w.CoupleIDs, chosen)
 	w.Channels = slices.DeleteFunc(w.Channels, chosen)
-	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *Recipient) bool { return chosen(r.Owner.Couple()) })
+	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool { return chosen(r.Owner.Couple()) })
 	for _, p := range w.Active() {
 		p.Channels = slices.DeleteFunc(p.Channels, chosen)
 	}
@@ -62,7 +65,7 @@ func (w *Wedding) releaseIDs(agency string) {
 // forgetCorrespondence removes what the planners and the suppliers have written to each other, and the planners' names. Answers
 // still count, and an unread remark still needs attention.
 func (w *Wedding) forgetCorrespondence() {
-	w.Remarks = slices.DeleteFunc(w.Remarks, func(r *Remark) bool { return !r.Read.IsZero() || r.Kind == RemarkComment })
+	w.Remarks = slices.DeleteFunc(w.Remarks, func(r *answers.Remark) bool { return !r.Read.IsZero() || r.Kind == answers.RemarkComment })
 	for _, r := range w.Remarks {
 		r.Text, r.By = "", ""
 	}
@@ -77,7 +80,7 @@ func (w *Wedding) forgetCorrespondence() {
 }
 
 // HasHad reports whether exactly this owner is or was a participant.
-func (e *Entry) HasHad(owner Owner) bool {
+func (e *Entry) HasHad(owner facts.Owner) bool {
 	key := owner.String()
 	return slices.Contains(e.Owners, key) || slices.Contains(e.Left, key)
 }

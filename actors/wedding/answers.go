@@ -7,33 +7,25 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
-
-// MailboxTag returns a number that tells an email address from a person's other ones, and 0 for any other address. It is too short to
-// reveal the address.
-func MailboxTag(to string) uint64 { return answers.MailboxTag(to) }
-
-// TokenMailbox returns the tag of the mailbox that a token was sent to, or 0 if that is not known.
-func TokenMailbox(token string) uint64 { return answers.TokenMailbox(token) }
-
-// TokenWedding returns the key of the stored wedding that a token claims to be for, or "" if the token is malformed.
-func TokenWedding(token string) string { return answers.TokenWedding(token) }
 
 // Answer records a person's answer to the facts as they were at a version. It returns [ErrNotFound] if there is no such person, and
 // [ErrOver] after the wedding. For a yes, it returns [ErrChanged] if any value that the person must confirm was different then, or if
 // a later decline or "maybe" has overtaken it. A decline always counts, and only some kinds of yes withdraw it.
-func (w *Wedding) Answer(key string, version uint64, a Answer) error {
+func (w *Wedding) Answer(key string, version uint64, a answers.Answer) error {
 	return w.parts().book.Answer(key, version, a)
 }
 
 // Heard notes that a delivery has reached a recipient. A person who hears of another value must answer again, even if the wedding
 // returns to the value that they confirmed.
-func (w *Wedding) Heard(r *Recipient, c event.Content, now time.Time) {
+func (w *Wedding) Heard(r *tracking.Recipient, c event.Content, now time.Time) {
 	w.parts().book.NoteDelivered(r, c, now)
 }
 
 // Question returns what a person is asked to confirm.
-func (w *Wedding) Question(key string, now time.Time) Question {
+func (w *Wedding) Question(key string, now time.Time) answers.Question {
 	return w.parts().book.Question(key, now)
 }
 
@@ -68,8 +60,8 @@ func (w *Wedding) Verify(token string) (key string, version uint64, err error) {
 
 // Former returns the person of a token that would be valid if they had not been removed from the wedding.
 func (w *Wedding) Former(token string) (key string, ok bool) {
-	left := collect.Filter(w.Participants, func(p *Participant) bool { return w.ParticipantOf(p.Owner) == nil })
-	key, _, err := w.signer().Verify(token, collect.Map(left, (*Participant).PersonKey))
+	left := collect.Filter(w.Participants, func(p *team.Participant) bool { return w.ParticipantOf(p.Owner) == nil })
+	key, _, err := w.signer().Verify(token, collect.Map(left, (*team.Participant).PersonKey))
 	return key, err == nil
 }
 
@@ -87,7 +79,7 @@ func (w *Wedding) ReadRemarks(key string, upTo uint64, now time.Time) {
 
 // AddRemark stores a remark and notifies the planner. It ignores a remark whose ID it has, and returns [ErrNotFound] if the wedding
 // has never known the person.
-func (w *Wedding) AddRemark(r Remark) error { return w.parts().book.AddRemark(r) }
+func (w *Wedding) AddRemark(r answers.Remark) error { return w.parts().book.AddRemark(r) }
 
 // Audience returns the people with the given rows, for a change that only they must confirm. It returns an error if a row is not a
 // person's.

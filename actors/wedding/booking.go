@@ -10,11 +10,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // interpretBooking returns a statement with its booking under the name that the wedding has for it. It leaves out a booking for which the
 // author does not speak, or whose supplier is unclear. The result is s itself if nothing differs.
-func (w *Wedding) interpretBooking(s *Statement) *Statement {
+func (w *Wedding) interpretBooking(s *facts.Statement) *facts.Statement {
 	stated := facts.StatedBooking(s)
 	if stated == "" {
 		return s
@@ -41,19 +44,19 @@ func (w *Wedding) interpretBooking(s *Statement) *Statement {
 
 // needsOwnName reports whether the cancellation of a booking that no participant has must be stored under its supplier's name. That
 // keeps it apart from a former supplier's, and lets a late confirmation find it; see adoptBookings.
-func (w *Wedding) needsOwnName(name string, owner Owner, s *Statement) bool {
+func (w *Wedding) needsOwnName(name string, owner facts.Owner, s *facts.Statement) bool {
 	if owner == nil || w.Private != nil || facts.NamesSupplier(name, owner) || w.team().HolderOf(name) != nil {
 		return false
 	}
 	if w.ParticipantOf(owner) != nil {
-		return w.Facts[name].Current().Value == Cancelled
+		return w.Facts[name].Current().Value == facts.Cancelled
 	}
 	return w.Facts[name] == nil && !facts.BySupplier(s)
 }
 
 // bookingName returns the name of an owner's booking, given the name that follows from its ID. If the owner is nil, it looks for the
 // only supplier with the ID, and returns "" if there are several.
-func (w *Wedding) bookingName(stated string, owner Owner) string {
+func (w *Wedding) bookingName(stated string, owner facts.Owner) string {
 	if owner == nil {
 		return w.onlyBookingName(stated)
 	}
@@ -69,10 +72,10 @@ func (w *Wedding) bookingName(stated string, owner Owner) string {
 }
 
 // isOthersBooking reports whether another supplier has a booking, or has stated it and left.
-func (w *Wedding) isOthersBooking(name string, owner Owner) bool {
-	author := Owner(event.OwnerOfTenant(w.Facts[name].Current().Author))
+func (w *Wedding) isOthersBooking(name string, owner facts.Owner) bool {
+	author := facts.Owner(event.OwnerOfTenant(w.Facts[name].Current().Author))
 	held := slices.Contains(w.team().BookingsOf(owner), name)
-	return slices.ContainsFunc(w.Participants, func(p *Participant) bool {
+	return slices.ContainsFunc(w.Participants, func(p *team.Participant) bool {
 		stated := !held && p.Owner.Includes(author)
 		return !maps.Equal(p.Owner, owner) && (stated || slices.Contains(p.Bookings, name))
 	})
@@ -94,7 +97,7 @@ func (w *Wedding) onlyBookingName(stated string) string {
 }
 
 // separateBooking gives the supplier of an interpreted statement a copy of a booking that an earlier release has stored for several.
-func (w *Wedding) separateBooking(s *Statement) {
+func (w *Wedding) separateBooking(s *facts.Statement) {
 	name := facts.StatedBooking(s)
 	shared := facts.SharedName(name)
 	p := w.ParticipantOf(facts.BookedSupplier(s))
@@ -110,7 +113,7 @@ func (w *Wedding) separateBooking(s *Statement) {
 }
 
 // bookedBy returns the supplier whose booking the product or the couple confirms in a statement, or nil.
-func (w *Wedding) bookedBy(s *Statement) Owner {
+func (w *Wedding) bookedBy(s *facts.Statement) facts.Owner {
 	trusted := s.Author == nil || s.Author.Couple() != ""
 	if !trusted || w.Private != nil || !facts.Confirms(s, facts.StatedBooking(s)) {
 		return nil
@@ -119,7 +122,7 @@ func (w *Wedding) bookedBy(s *Statement) Owner {
 	if s.Supplier == "" {
 		return owner
 	}
-	if s.Supplier == s.ChannelOwner[SupplierVar] { // the channel may name more variables
+	if s.Supplier == s.ChannelOwner[facts.SupplierVar] { // the channel may name more variables
 		return s.ChannelOwner
 	}
 	if agency := event.AgencyOf(owner); !event.ValidSegment(s.Supplier) || agency != "" && agency != w.Agency {
@@ -130,13 +133,13 @@ func (w *Wedding) bookedBy(s *Statement) Owner {
 
 // assignBooking gives a supplier the booking of a statement that has been merged. If that cancels it, earlier cancellations are
 // forgotten, because they date from before the supplier's return.
-func (w *Wedding) assignBooking(s *Statement) {
+func (w *Wedding) assignBooking(s *facts.Statement) {
 	name := facts.StatedBooking(s)
 	f, p := w.Facts[name], w.ParticipantOf(facts.BookedSupplier(s))
 	if f != nil && p != nil && !slices.Contains(w.team().BookingsOf(p.Owner), name) {
 		p.Bookings = append(p.Bookings, name)
-		if c := f.Current(); c.Stamp == s.Stamp && c.Value == Cancelled {
-			f.Claims = slices.DeleteFunc(f.Claims, func(earlier Claim) bool { return earlier != c && earlier.Value == Cancelled })
+		if c := f.Current(); c.Stamp == s.Stamp && c.Value == facts.Cancelled {
+			f.Claims = slices.DeleteFunc(f.Claims, func(earlier facts.Claim) bool { return earlier != c && earlier.Value == facts.Cancelled })
 		}
 		w.adoptBookings(p, s.Stamp)
 	}
@@ -147,7 +150,7 @@ func (w *Wedding) assignBooking(s *Statement) {
 }
 
 // adoptBookings gives a participant the cancellations after a stamp that arrived while the supplier was not a participant.
-func (w *Wedding) adoptBookings(p *Participant, after event.Stamp) {
+func (w *Wedding) adoptBookings(p *team.Participant, after event.Stamp) {
 	for _, name := range w.facts().Names() {
 		own := facts.IsBooking(name) && facts.NamesSupplier(name, p.Owner)
 		if own && w.team().HolderOf(name) == nil && w.Facts[name].Current().Stamp.After(after) {
@@ -157,7 +160,7 @@ func (w *Wedding) adoptBookings(p *Participant, after event.Stamp) {
 }
 
 // deriveBookings updates the cancellations that follow from a participant's other bookings. It leaves out those that are shared.
-func (w *Wedding) deriveBookings(p *Participant) {
+func (w *Wedding) deriveBookings(p *team.Participant) {
 	own := collect.Filter(w.team().BookingsOf(p.Owner), func(name string) bool { return !w.isOthersBooking(name, p.Owner) })
 	w.facts().DeriveCancellations(p.Owner, own)
 }
@@ -184,13 +187,13 @@ func (w *Wedding) alignBookings(other *Wedding) {
 }
 
 // cancelsBooking reports whether a conflict is about a cancelled booking of a supplier who has another.
-func cancelsBooking(c Conflict) bool {
-	return facts.IsBooking(c.Fact) && c.Value == Cancelled && c.Kind == Overwritten && c.Participant != ""
+func cancelsBooking(c facts.Conflict) bool {
+	return facts.IsBooking(c.Fact) && c.Value == facts.Cancelled && c.Kind == facts.Overwritten && c.Participant != ""
 }
 
 // isBookingInDoubt reports whether a booking has such a conflict, which the planner has not dismissed.
 func (w *Wedding) isBookingInDoubt(name string) bool {
-	if w.Facts[name].Current().Value != Cancelled { // the usual case
+	if w.Facts[name].Current().Value != facts.Cancelled { // the usual case
 		return false
 	}
 	c, ok := w.conflict(name)
@@ -198,8 +201,8 @@ func (w *Wedding) isBookingInDoubt(name string) bool {
 }
 
 // dropouts returns one role of each supplier who has dropped out; see brief.Snapshot.DroppedOut.
-func (w *Wedding) dropouts() []*Participant {
-	hasBookings := func(p *Participant) bool { return len(p.Bookings) > 0 }
+func (w *Wedding) dropouts() []*team.Participant {
+	hasBookings := func(p *team.Participant) bool { return len(p.Bookings) > 0 }
 	if !slices.ContainsFunc(w.Participants, hasBookings) { // the usual case
 		return nil
 	}
@@ -207,8 +210,8 @@ func (w *Wedding) dropouts() []*Participant {
 }
 
 // noteDropouts marks the bookings that statements have cancelled for [Wedding.Alert]. before is the earlier result of dropouts.
-func (w *Wedding) noteDropouts(before []*Participant, statements []*Statement) {
-	isNews := func(s *Statement) bool { return !s.Quiet && facts.StatedBooking(s) != "" }
+func (w *Wedding) noteDropouts(before []*team.Participant, statements []*facts.Statement) {
+	isNews := func(s *facts.Statement) bool { return !s.Quiet && facts.StatedBooking(s) != "" }
 	if w.Private != nil || !slices.ContainsFunc(statements, isNews) {
 		return
 	}
@@ -221,17 +224,17 @@ func (w *Wedding) noteDropouts(before []*Participant, statements []*Statement) {
 
 // bookingAlert returns the alert about a booking that is in doubt, or whose supplier has dropped out. Both have the form of a
 // conflict, which a node of an earlier release can publish too.
-func (w *Wedding) bookingAlert(name string, now time.Time) (Notice, bool) {
+func (w *Wedding) bookingAlert(name string, now time.Time) (messaging.Notice, bool) {
 	p := w.team().HolderOf(name)
 	if p == nil || w.Over(now) {
-		return Notice{}, false
+		return messaging.Notice{}, false
 	}
 	if !w.snapshot().DroppedOut(p) {
 		c, _ := w.conflict(name)
-		return Notice{Kind: NoticeConflict, Person: p.PersonKey(), Conflict: &c, At: now}, w.isBookingInDoubt(name)
+		return messaging.Notice{Kind: messaging.NoticeConflict, Person: p.PersonKey(), Conflict: &c, At: now}, w.isBookingInDoubt(name)
 	}
-	c := &Conflict{Fact: name, Kind: Overwritten, Value: Cancelled, OtherValue: facts.Confirmed, Participant: p.ID, At: now.UTC()}
-	return Notice{Kind: NoticeConflict, Person: p.PersonKey(), State: BookingCancelled, Conflict: c, At: now}, true
+	c := &facts.Conflict{Fact: name, Kind: facts.Overwritten, Value: facts.Cancelled, OtherValue: facts.Confirmed, Participant: p.ID, At: now.UTC()}
+	return messaging.Notice{Kind: messaging.NoticeConflict, Person: p.PersonKey(), State: tracking.BookingCancelled, Conflict: c, At: now}, true
 }
 
 // remove removes the participant with an ID, and reports whether there was one. A supplier who has read or acknowledged a cancellation
@@ -239,7 +242,7 @@ func (w *Wedding) bookingAlert(name string, now time.Time) (Notice, bool) {
 func (w *Wedding) remove(id string, now time.Time) bool {
 	if p := w.ParticipantByID(id); p != nil && w.People[p.PersonKey()] != nil {
 		person := w.People[p.PersonKey()]
-		acknowledged := func(name string) bool { return person.Values[name] == Cancelled }
+		acknowledged := func(name string) bool { return person.Values[name] == facts.Cancelled }
 		person.Outdated = person.Outdated || w.Withdrawn(p.Owner) || slices.ContainsFunc(w.team().BookingsOf(p.Owner), acknowledged)
 	}
 	return w.team().Remove(id, now)

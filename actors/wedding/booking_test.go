@@ -11,25 +11,29 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // speaker is the source and the author of an event.
 type speaker struct {
 	source string
-	author wedding.Owner
+	author facts.Owner
 }
 
 var (
 	byProduct = speaker{source: "api"}
-	byFlorist = speaker{"api:supplierId=1", wedding.Owner{"supplierId": "1"}}
-	byBand    = speaker{"api:supplierId=2", wedding.Owner{"supplierId": "2"}}
+	byFlorist = speaker{"api:supplierId=1", facts.Owner{"supplierId": "1"}}
+	byBand    = speaker{"api:supplierId=2", facts.Owner{"supplierId": "2"}}
 )
 
 // book publishes the status of a booking, and alerts the planner if necessary.
 func (s *stage) book(by speaker, status, fields string) event.Content {
 	s.seq++
 	s.now = s.now.Add(time.Second)
-	st := &wedding.Statement{IDs: []string{"w"}, Source: by.source, Author: by.author}
+	st := &facts.Statement{IDs: []string{"w"}, Source: by.source, Author: by.author}
 	st.Read(&event.Event{
 		Seq: s.seq, Channel: "planning", Type: "booking." + status,
 		Payload: json.RawMessage("{" + fields + "}"), OccurredAt: s.now, AcceptedAt: s.now,
@@ -44,7 +48,7 @@ func (s *stage) wantAbsent(want ...string) {
 	s.t.Helper()
 	var got []string
 	for _, row := range s.Rows(s) {
-		if row.State == wedding.BookingCancelled {
+		if row.State == tracking.BookingCancelled {
 			got = append(got, row.ID)
 		}
 	}
@@ -65,7 +69,7 @@ func (s *stage) wantPlanner(want string) {
 		got += ", needed"
 	}
 	for _, n := range s.Notices {
-		if n.State == wedding.BookingCancelled {
+		if n.State == tracking.BookingCancelled {
 			got += ", alerted"
 		}
 	}
@@ -94,10 +98,10 @@ func TestACancelledBookingNeedsThePlannerUnlessItIsHerOwnDecision(t *testing.T) 
 		by, want string
 	}{
 		{byProduct, "planner", settled},
-		{speaker{"api:agencyId=rose", wedding.Owner{"agencyId": "rose"}}, "planner", settled},
+		{speaker{"api:agencyId=rose", facts.Owner{"agencyId": "rose"}}, "planner", settled},
 		{byFlorist, "supplier", open},
 		{speaker{"webhook:crm", byFlorist.author}, "supplier", open},
-		{speaker{"client:anna", wedding.Owner{"coupleId": "w"}}, "couple", open},
+		{speaker{"client:anna", facts.Owner{"coupleId": "w"}}, "couple", open},
 		{speaker{source: "webhook:office"}, "other", open},
 	} {
 		t.Run(c.source, func(t *testing.T) {
@@ -118,7 +122,7 @@ func TestACancelledBookingNeedsThePlannerUnlessItIsHerOwnDecision(t *testing.T) 
 
 			s.Sent(s.Notified)
 			s.deliver(s.book(byProduct, "confirmed", `"supplierId":"1"`), "email1")
-			s.wantState("florist", wedding.Delivered)
+			s.wantState("florist", tracking.Delivered)
 			if s.Attention(s, s.now) != nil {
 				t.Error("the wedding still needs the planner")
 			}
@@ -130,7 +134,7 @@ func TestASupplierWhoIsNotToldOfThePlannersCancellationStaysInPreflight(t *testi
 	t.Parallel()
 	s := duetStage(t)
 	s.fail(s.book(byProduct, "cancelled", `"supplierId":"1"`), "email1", event.Dead, "rejected")
-	if row := s.row("florist"); row.State != wedding.BookingCancelled || row.Untold != wedding.Failed {
+	if row := s.row("florist"); row.State != tracking.BookingCancelled || row.Untold != tracking.Failed {
 		t.Errorf("her row is %+v", row)
 	}
 	s.wantPlanner("1/2 failing, needed")
@@ -145,7 +149,7 @@ func TestAcknowledgingACancellationDoesNotConfirmAReturn(t *testing.T) {
 	s.answer(florist, false)
 	s.RemoveParticipant("florist", s.now)
 	s.join("florist", "1")
-	s.wantState("florist", wedding.Delivered)
+	s.wantState("florist", tracking.Delivered)
 }
 
 func TestACancellationAfterAReturnIsNews(t *testing.T) {
@@ -266,7 +270,7 @@ func TestBookingsOfAnEarlierReleaseKeepTheirMeaning(t *testing.T) {
 	s.book(byFlorist, "cancelled", `"bookingId":"1001"`)
 	s.book(byBand, "confirmed", `"bookingId":"1001"`)
 	s.wantAbsent("florist")
-	if !s.Entry().Attention || slices.ContainsFunc(s.Notices, func(n wedding.Notice) bool { return n.Kind == wedding.NoticeConflict }) {
+	if !s.Entry().Attention || slices.ContainsFunc(s.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeConflict }) {
 		t.Errorf("it needs attention: %t; the notices are %+v", s.Entry().Attention, s.Notices)
 	}
 }
@@ -386,7 +390,7 @@ func TestThePlannerChangesOneOfTwoBookingsWithAnID(t *testing.T) {
 		s := duetStage(t)
 		s.book(byFlorist, "confirmed", `"bookingId":"1001"`)
 		s.book(byBand, "confirmed", `"bookingId":"1001"`)
-		s.apply(s.OtherValues(wedding.Conflict{Fact: name, OtherValue: "cancelled"}), nil)
+		s.apply(s.OtherValues(facts.Conflict{Fact: name, OtherValue: "cancelled"}), nil)
 		s.wantAbsent(holder)
 	}
 }
@@ -402,7 +406,7 @@ func TestAnEchoThatAnEarlierReleaseStoredDoesNotChangeWhoCancelled(t *testing.T)
 		at := s.now
 		s.book(speakers[1], "cancelled", id)
 		f := s.Facts["booking:1001"]
-		f.Claims = []wedding.Claim{f.Claims[0], f.Claims[2]} // the newest of each value
+		f.Claims = []facts.Claim{f.Claims[0], f.Claims[2]} // the newest of each value
 		if got := s.row("florist").Cancellation; got.By != want || got.Source != speakers[0].source || !got.At.Equal(at) {
 			t.Errorf("the cancellation is %+v, want one by the %s at %s", got, want, at)
 		}
@@ -440,7 +444,7 @@ func TestAPartialCancellationStaysSettled(t *testing.T) {
 			t.Parallel()
 			s := partlyCancelledStage(t)
 			settle(s)
-			alerted := slices.ContainsFunc(s.Notices, func(n wedding.Notice) bool { return n.Kind == wedding.NoticeConflict })
+			alerted := slices.ContainsFunc(s.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeConflict })
 			if got := s.Conflicts(); len(got) > 0 || alerted {
 				t.Errorf("the conflicts are %+v, and the notices %+v", got, s.Notices)
 			}
@@ -485,7 +489,7 @@ func allTriples() (all []triple) {
 func (events triple) outcome(added bool, order string) string {
 	w := &wedding.Wedding{ID: "w"}
 	if added {
-		w.SetParticipant(wedding.Participant{ID: "1", Owner: byFlorist.author}, merged)
+		w.SetParticipant(team.Participant{ID: "1", Owner: byFlorist.author}, merged)
 	}
 	for _, digit := range order {
 		i := int(digit - '0')

@@ -6,6 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/brief"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // Brief is what one person needs to know about a wedding, whatever has been sent. It is valid until the wedding changes.
@@ -39,10 +40,6 @@ func (b *Brief) Listing() *event.WeddingSummary {
 // NeedsOnPage reports whether the person's page must show a fact that is usually only in messages.
 func (b *Brief) NeedsOnPage(name string) bool { return b.w.parts().book.NeedsOnPage(b.inner, name) }
 
-// Deadline returns the time beyond which a message must not be held, or zero. That is 12 hours before the earliest old or new time in
-// its summary that is not over.
-func Deadline(sum *event.WeddingSummary, now time.Time) time.Time { return brief.Deadline(sum, now) }
-
 // List returns the schedule as a JSON list, or "" if there is none. A list that is still true is returned as it was published.
 func (w *Wedding) List() string { return w.snapshot().List() }
 
@@ -56,24 +53,26 @@ func (w *Wedding) OverAt() time.Time { return w.snapshot().OverAt() }
 func (w *Wedding) Upcoming(now time.Time, days int) bool { return w.snapshot().Upcoming(now, days) }
 
 // Withdrawn reports whether an owner is a participant whose bookings are all cancelled.
-func (w *Wedding) Withdrawn(owner Owner) bool { return w.snapshot().Withdrawn(owner) }
+func (w *Wedding) Withdrawn(owner facts.Owner) bool { return w.snapshot().Withdrawn(owner) }
 
 // Brief returns the brief of the person with a key; see [Participant.PersonKey]. A person who has never been a participant, such as
 // the couple, gets the whole day.
 func (w *Wedding) Brief(key string) *Brief { return newBrief(w, w.snapshot().Brief(key)) }
 
 // BriefFor returns the brief of an owner whom the wedding admits. An owner who is not a participant gets the whole day.
-func (w *Wedding) BriefFor(owner Owner) *Brief { return newBrief(w, w.snapshot().BriefFor(owner)) }
+func (w *Wedding) BriefFor(owner facts.Owner) *Brief {
+	return newBrief(w, w.snapshot().BriefFor(owner))
+}
 
 // Summary returns the wedding's facts for a message about the event with the given statement.
-func (w *Wedding) Summary(s *Statement) *event.WeddingSummary { return w.snapshot().Summary(s) }
+func (w *Wedding) Summary(s *facts.Statement) *event.WeddingSummary { return w.snapshot().Summary(s) }
 
 // CallSheet returns a person's items, without changes, or nil if the wedding has no schedule.
 func (w *Wedding) CallSheet(key string) *event.CallSheet { return w.snapshot().CallSheet(key) }
 
 // WorkDates returns the local dates on which a participant works at the wedding.
-func (w *Wedding) WorkDates(p *Participant) (dates []string) { return w.snapshot().WorkDates(p) }
+func (w *Wedding) WorkDates(p *team.Participant) (dates []string) { return w.snapshot().WorkDates(p) }
 
 // CallTimes returns when a participant's work begins on each working day. A participant without individual hours comes for the first
 // item or for the ceremony.
-func (w *Wedding) CallTimes(p *Participant) (times []string) { return w.snapshot().CallTimes(p) }
+func (w *Wedding) CallTimes(p *team.Participant) (times []string) { return w.snapshot().CallTimes(p) }

@@ -9,21 +9,21 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 func TestSharedPartsAreDerivedOnceForEachVersion(t *testing.T) {
 	t.Parallel()
 	const versions = 3
 	s := sheetStage(t, saturday, rehearsal(-1))
-	runSheets, facts := map[any]bool{}, map[any]bool{}
+	runSheets, stated := map[any]bool{}, map[any]bool{}
 	for minute := range versions {
 		payload := json.RawMessage(fmt.Sprintf(`{"ceremonyTime":"2027-06-12T16:0%d:00+02:00"}`, minute))
 		s.now = s.now.Add(time.Minute)
 		var copies []event.Content
 		for range 2 { // each person gets a separate copy of the event
 			s.seq++
-			st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+			st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 			st.Read(&event.Event{Seq: s.seq, Type: "timeline.updated", Payload: payload, OccurredAt: s.now, AcceptedAt: s.now}, nil)
 			s.Merge(s.now, st)
 			copies = append(copies, st.Content("w"))
@@ -35,11 +35,11 @@ func TestSharedPartsAreDerivedOnceForEachVersion(t *testing.T) {
 			s.deliver(copies[i], fmt.Sprint("email", i+1))
 			s.Rows(s)
 			runSheet, shared := s.Snapshot().Schedule(), reflect.ValueOf(s.Snapshot().Answerable()).UnsafePointer()
-			runSheets[runSheet], facts[shared] = true, true
+			runSheets[runSheet], stated[shared] = true, true
 		}
 	}
-	if len(runSheets) != versions || len(facts) != versions {
-		t.Errorf("%d versions took %d run sheets and %d sets of facts", versions, len(runSheets), len(facts))
+	if len(runSheets) != versions || len(stated) != versions {
+		t.Errorf("%d versions took %d run sheets and %d sets of facts", versions, len(runSheets), len(stated))
 	}
 }
 
@@ -48,7 +48,7 @@ func TestTheEventThatMappingsSeeIsSharedButCurrent(t *testing.T) {
 	s := sheetStage(t, saturday, rehearsal(-1))
 	expect := func(known, text string) []byte {
 		t.Helper()
-		payload := s.Snapshot().UsualEvent(wedding.FactStart, known).Payload
+		payload := s.Snapshot().UsualEvent(facts.Start, known).Payload
 		if !strings.Contains(string(payload), text) {
 			t.Fatalf("the payload lacks %s: %s", text, payload)
 		}
@@ -63,7 +63,7 @@ func TestTheEventThatMappingsSeeIsSharedButCurrent(t *testing.T) {
 	s.Channels = []string{"couple:updates:k7"}
 	expect("", `"k7"`)
 
-	moved := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+	moved := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 	later := s.now.Add(time.Minute)
 	payload := json.RawMessage(`{"ceremonyTime":"2027-06-12T16:05:00+02:00"}`)
 	moved.Read(&event.Event{Seq: s.seq + 1, Type: "timeline.updated", Payload: payload, OccurredAt: later, AcceptedAt: later}, nil)

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/brief"
 )
 
@@ -31,7 +30,7 @@ func (c *mailCalendar) receive(b *brief.Brief) {
 	for _, e := range append(sum.Calendar(), sum.Duplicates...) {
 		uid := fmt.Sprint(e.Wedding, e.Day)
 		delete(c.entries, uid)
-		if !e.Off && b.Need == wedding.Needed {
+		if !e.Off && b.Need == brief.Needed {
 			c.entries[uid] = e.Start + e.End + e.Place
 		}
 	}

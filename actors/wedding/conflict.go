@@ -9,11 +9,13 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // Conflicts returns the conflicts that the planner has not dismissed, at most one for each fact.
-func (w *Wedding) Conflicts() (all []Conflict) {
+func (w *Wedding) Conflicts() (all []facts.Conflict) {
 	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
 		if c, ok := w.conflict(name); ok && facts.ConflictKey(c) != w.Facts[name].Dismissed {
 			all = append(all, c)
@@ -33,24 +35,24 @@ func (w *Wedding) DismissConflict(fact string) bool {
 	return w.dismissProblem(fact) || w.acceptWarning(fact) || ok
 }
 
-func (w *Wedding) conflict(name string) (Conflict, bool) {
+func (w *Wedding) conflict(name string) (facts.Conflict, bool) {
 	if p := w.team().HolderOf(name); p != nil {
 		if w.Withdrawn(p.Owner) { // the row shows the cancellation
-			return Conflict{}, false
+			return facts.Conflict{}, false
 		}
 		if c, ok := w.snapshot().PartialCancellation(p, name); ok {
 			return c, true
 		}
 	}
-	c, ok := w.facts().Conflict(name, func() *Conflict { return w.schedule().Clash }, runsheet.DescribePart)
-	isAuthor := func(p *Participant) bool {
+	c, ok := w.facts().Conflict(name, func() *facts.Conflict { return w.schedule().Clash }, runsheet.DescribePart)
+	isAuthor := func(p *team.Participant) bool {
 		return facts.ConflictAuthor(c) != "" && p.PersonKey() == facts.ConflictAuthor(c)
 	}
 	if p := collect.First(w.Participants, isAuthor); p != nil {
 		c.Participant = p.ID
 	}
 	if cancelsBooking(c) { // the supplier is booked again or removed, or the wedding is cancelled
-		return Conflict{}, false
+		return facts.Conflict{}, false
 	}
 	return c, ok
 }
@@ -81,22 +83,22 @@ func (w *Wedding) Alert(now time.Time) (next time.Time) {
 }
 
 // alertAbout returns the notice about a fact, if that still needs one.
-func (w *Wedding) alertAbout(name string, now time.Time) (Notice, bool) {
+func (w *Wedding) alertAbout(name string, now time.Time) (messaging.Notice, bool) {
 	if facts.IsBooking(name) {
 		return w.bookingAlert(name, now)
 	}
 	c, ok := w.conflict(name)
-	alarming := c.Kind == Disputed || facts.ConflictAuthor(c) != ""
-	n := Notice{Kind: NoticeConflict, Person: facts.ConflictAuthor(c), Conflict: &c, At: now}
+	alarming := c.Kind == facts.Disputed || facts.ConflictAuthor(c) != ""
+	n := messaging.Notice{Kind: messaging.NoticeConflict, Person: facts.ConflictAuthor(c), Conflict: &c, At: now}
 	return n, ok && alarming && facts.ConflictKey(c) != w.Facts[name].Dismissed
 }
 
 // conflictKeys identifies the conflicts that statements may cause and the planner must hear of.
-func (w *Wedding) conflictKeys(statements []*Statement) (keys map[string]string) {
+func (w *Wedding) conflictKeys(statements []*facts.Statement) (keys map[string]string) {
 	for _, s := range statements {
 		for _, f := range slices.Concat(w.Interpret(s).Facts, s.Proposed) {
 			repeats := w.Facts[f.Name].Current().Value == f.Value
-			cancels := facts.IsBooking(f.Name) && f.Value == Cancelled && !repeats
+			cancels := facts.IsBooking(f.Name) && f.Value == facts.Cancelled && !repeats
 			decides := facts.IsDecisive(f.Name) && facts.BySupplier(s)
 			alarming := cancels || decides || facts.Disputes(s, f)
 			if w.Private == nil && !s.Quiet && alarming {
@@ -111,7 +113,7 @@ func (w *Wedding) conflictKeys(statements []*Statement) (keys map[string]string)
 // noteConflicts marks the facts whose conflicts differ from the given ones, for [Wedding.Alert].
 func (w *Wedding) noteConflicts(before map[string]string) {
 	for name, key := range before {
-		if c, ok := w.conflict(name); ok && facts.ConflictKey(c) != key && c.Kind != OverCapacity {
+		if c, ok := w.conflict(name); ok && facts.ConflictKey(c) != key && c.Kind != facts.OverCapacity {
 			w.Facts[name].Unreported, w.Facts[name].Dismissed = true, ""
 		}
 	}
@@ -119,13 +121,13 @@ func (w *Wedding) noteConflicts(before map[string]string) {
 
 // noteSettled dismisses the conflicts that the planner has caused by settling others. They would be the same conflicts in
 // reverse, so a repeated request would undo the undo.
-func (w *Wedding) noteSettled(statements []*Statement) {
+func (w *Wedding) noteSettled(statements []*facts.Statement) {
 	for _, s := range statements {
 		for _, f := range s.Facts {
 			if !s.Approved || !facts.SamePublish(w.Facts[f.Name].Current().Stamp, s.Stamp) {
 				continue
 			}
-			if c, ok := w.conflict(f.Name); ok && c.Kind == Overwritten {
+			if c, ok := w.conflict(f.Name); ok && c.Kind == facts.Overwritten {
 				w.Facts[f.Name].Dismissed = facts.ConflictKey(c)
 			}
 		}
@@ -134,8 +136,8 @@ func (w *Wedding) noteSettled(statements []*Statement) {
 
 // OtherValues returns the changes that settle a conflict in favor of its other value. A proposal includes the values
 // that were proposed together with it, and an undo restores those that the change has taken along.
-func (w *Wedding) OtherValues(c Conflict) Changes {
-	changes := Changes{}
+func (w *Wedding) OtherValues(c facts.Conflict) facts.Changes {
+	changes := facts.Changes{}
 	set := func(fact, value string) {
 		f := facts.Declared(fact)
 		changes[fact] = f.Type.Encode(value)
@@ -143,16 +145,16 @@ func (w *Wedding) OtherValues(c Conflict) Changes {
 			changes[fact] = []byte("null")
 		}
 	}
-	if c.Kind == Contradicts { // the planner decides which times to change
+	if c.Kind == facts.Contradicts { // the planner decides which times to change
 		return changes
 	}
 	set(c.Fact, facts.OtherClaimValue(c))
 	for _, other := range w.Conflicts() {
-		if c.Kind == Disputed && other.Kind == Disputed && other.At.Equal(c.At) {
+		if c.Kind == facts.Disputed && other.Kind == facts.Disputed && other.At.Equal(c.At) {
 			set(other.Fact, facts.OtherClaimValue(other))
 		}
 	}
-	if c.Kind == Overwritten {
+	if c.Kind == facts.Overwritten {
 		for name, value := range w.history().TakenAlong(w.facts(), c) {
 			set(name, value)
 		}

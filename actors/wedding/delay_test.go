@@ -6,6 +6,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // lateStage returns a wedding at the given hour of its day, in local time.
@@ -23,7 +26,7 @@ func lateStage(t *testing.T, hour int) *stage {
 }
 
 // updates returns the updates that the wedding has by some seconds from now.
-func (s *stage) updates(seconds int) (all []wedding.Notice) {
+func (s *stage) updates(seconds int) (all []messaging.Notice) {
 	s.BringUpToDate(s, s.now.Add(time.Duration(seconds)*time.Second))
 	for _, n := range s.Notices {
 		if n.Update != nil {
@@ -39,7 +42,7 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 	s.join("dj", "2", "sms")
 	s.ParticipantByID("dj").Notify = new(false) // a delay is sent even so
 	for _, minutes := range []int{10, 25} {
-		if sent := s.patch(s.RunLate(wedding.Delay{Minutes: minutes, From: "dance"}, s.now)); len(sent)+len(s.updates(5)) > 0 {
+		if sent := s.patch(s.RunLate(runsheet.Delay{Minutes: minutes, From: "dance"}, s.now)); len(sent)+len(s.updates(5)) > 0 {
 			t.Fatalf("a message is sent while the planner may still adjust the delay: %v %v", sent, s.Notices)
 		}
 	}
@@ -48,7 +51,7 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 	}
 	s.write(s.updates(10)[0].To, s.Message(s.updates(10)[0], s.now).Content)
 	s.Sent(s.Notified)
-	s.patch(s.RunLate(wedding.Delay{}, s.now))
+	s.patch(s.RunLate(runsheet.Delay{}, s.now))
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "sms2" {
 		t.Errorf("the updates after an undo are %+v, want another SMS, although her mail has the planned times", all)
 	}
@@ -57,9 +60,9 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 func TestEditDoesNotSwallowADelay(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, nil)
-	s.patch(s.RunLate(wedding.Delay{Minutes: 20}, s.now))
+	s.patch(s.RunLate(runsheet.Delay{Minutes: 20}, s.now))
 	s.edit(items{"dance": {Title: "First dance", Time: "21:00", Participants: only("dj")}})
-	if all := s.updates(10); len(all) != 1 || all[0].Person != florist || all[0].Update.Facts[0] != wedding.FactStart {
+	if all := s.updates(10); len(all) != 1 || all[0].Person != florist || all[0].Update.Facts[0] != facts.Start {
 		t.Errorf("the updates are %+v, want the start for the florist", all)
 	}
 }
@@ -68,7 +71,7 @@ func TestDelayDoesNotWaitForAReview(t *testing.T) {
 	t.Parallel()
 	s := lateStage(t, 16)
 	s.Recovery.Gap = &wedding.Gap{To: s.now}
-	s.patch(s.RunLate(wedding.Delay{Minutes: 10, From: "dance"}, s.now))
+	s.patch(s.RunLate(runsheet.Delay{Minutes: 10, From: "dance"}, s.now))
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "email2" {
 		t.Errorf("the delay sends %+v, want a message to the DJ", all)
 	}
@@ -84,10 +87,10 @@ func TestThePlannedStartAndTheDelayAreApart(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := sheetStage(t, saturday, items{"photos": {Title: "Photos", After: "ceremony", Offset: 60}})
-			s.patch(s.RunLate(wedding.Delay{Minutes: 20}, noon))
+			s.patch(s.RunLate(runsheet.Delay{Minutes: 20}, noon))
 			s.set(`{"start":"` + c.start + `"}`)
 			s.wantTimes(c.late)
-			s.patch(s.RunLate(wedding.Delay{}, noon))
+			s.patch(s.RunLate(runsheet.Delay{}, noon))
 			s.wantTimes(c.onTime)
 		})
 	}

@@ -3,21 +3,23 @@ package wedding
 import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // Directory knows the current integrations and mappings.
 type Directory interface {
 	// Methods returns the ways in which mappings reach a participant, in order of preference.
-	Methods(w *Wedding, p *Participant) []Method
+	Methods(w *Wedding, p *team.Participant) []tracking.Method
 	// Describe reports false for a deleted integration and for one that forwards to a channel.
-	Describe(a Address) (Method, bool)
+	Describe(a tracking.Address) (tracking.Method, bool)
 }
 
 // Describe returns the method at an address, taking into account who has unsubscribed from the wedding's agency. It reports false for
 // a deleted integration, and for one that forwards to a channel.
-func (w *Wedding) Describe(dir Directory, a Address) (Method, bool) {
+func (w *Wedding) Describe(dir Directory, a tracking.Address) (tracking.Method, bool) {
 	if d, ok := dir.(interface {
-		DescribeFor(agency string, a Address) (Method, bool)
+		DescribeFor(agency string, a tracking.Address) (tracking.Method, bool)
 	}); ok {
 		return d.DescribeFor(w.Agency, a)
 	}
@@ -27,11 +29,11 @@ func (w *Wedding) Describe(dir Directory, a Address) (Method, bool) {
 // completer is implemented by a Directory that knows the participants' contacts.
 type completer interface {
 	// Complete returns a participant with the name and the number to call that follow from the contact.
-	Complete(p *Participant, methods []Method) *Participant
+	Complete(p *team.Participant, methods []tracking.Method) *team.Participant
 }
 
 // Completed returns a participant as the planner should see it. methods are the participant's. The result may be p.
-func Completed(dir Directory, p *Participant, methods []Method) *Participant {
+func Completed(dir Directory, p *team.Participant, methods []tracking.Method) *team.Participant {
 	if c, ok := dir.(completer); ok {
 		return c.Complete(p, methods)
 	}
@@ -58,16 +60,18 @@ func (w *Wedding) directory(dir Directory) messaging.Directory {
 	return boundDirectory{w, dir}
 }
 
-func (b boundDirectory) Methods(p *Participant) []Method { return b.dir.Methods(b.w, p) }
+func (b boundDirectory) Methods(p *team.Participant) []tracking.Method { return b.dir.Methods(b.w, p) }
 
-func (b boundDirectory) Describe(a Address) (Method, bool) { return b.w.Describe(b.dir, a) }
+func (b boundDirectory) Describe(a tracking.Address) (tracking.Method, bool) {
+	return b.w.Describe(b.dir, a)
+}
 
-func (b boundDirectory) Exists(a Address) bool {
+func (b boundDirectory) Exists(a tracking.Address) bool {
 	_, ok := b.dir.Describe(a)
 	return ok
 }
 
-func (b boundDirectory) Complete(p *Participant, methods []Method) *Participant {
+func (b boundDirectory) Complete(p *team.Participant, methods []tracking.Method) *team.Participant {
 	return Completed(b.dir, p, methods)
 }
 

@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // editDraft saves a change of the draft.
-func (s *stage) editDraft(change func(*wedding.DraftEdit)) *wedding.DraftView {
+func (s *stage) editDraft(change func(*editing.DraftEdit)) *editing.DraftView {
 	s.t.Helper()
 	e := s.ViewDraft().Edit()
 	change(&e)
@@ -29,8 +30,8 @@ func TestADraftChangesNothingUntilItIsSent(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, items{"photos": {Title: "Photos", After: "ceremony", Offset: 60, Participants: only("dj")}})
 	version := s.Version
-	v := s.editDraft(func(e *wedding.DraftEdit) {
-		e.Add(wedding.Item{Title: "Arch", Time: "12:00", After: "ceremony", Participants: only("florist")})
+	v := s.editDraft(func(e *editing.DraftEdit) {
+		e.Add(runsheet.Item{Title: "Arch", Time: "12:00", After: "ceremony", Participants: only("florist")})
 		e.Facts["guestCount"] = json.RawMessage("80")
 	})
 	if !v.Unsent || !slices.Equal(v.Changed, []string{"arch"}) || s.Version != version || !s.Entry().Drafted {

@@ -11,6 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // A person does not know which stored wedding a message came from. When a duplicate goes, the wedding therefore inherits what it has
@@ -35,20 +37,20 @@ func (w *Wedding) AbsorbDuplicate(dir Directory, other *Wedding, now time.Time) 
 }
 
 // addToCeremony adds participants to the ceremony, unless it is for everybody.
-func (w *Wedding) addToCeremony(all []*Participant, now time.Time) {
-	ceremony := w.Facts[ItemPrefix+Ceremony]
+func (w *Wedding) addToCeremony(all []*team.Participant, now time.Time) {
+	ceremony := w.Facts[facts.ItemPrefix+facts.Ceremony]
 	if ceremony == nil || len(all) == 0 {
 		return
 	}
 	defer w.noteChanges(w.beginChange(), now)
-	ids := collect.Map(all, func(p *Participant) string { return p.ID })
+	ids := collect.Map(all, func(p *team.Participant) string { return p.ID })
 	runsheet.Reassign(ceremony, func(named []string) []string { return slices.Concat(named, ids) })
 }
 
 // closeJobs replaces a duplicate's updates to systems with a removal for each system that is kept up to date. Such a system has
 // a separate job under the duplicate's ID, unless it knows the supplier's work by a booking.
 func (w *Wedding) closeJobs(dir Directory, now time.Time) {
-	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool {
+	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool {
 		return n.Update != nil && n.Update.Removed == nil && !w.Peek(n.To).Personal
 	})
 	for _, p := range w.team().FirstRoles() {
@@ -72,7 +74,7 @@ func (w *Wedding) forgetDuplicates(unwanted func(id string) bool) {
 // so only [Wedding.NoteTold] clears the flag.
 func (w *Wedding) NoteMisled(duplicate *Wedding, people []string) {
 	for _, p := range w.Active() {
-		hears := slices.ContainsFunc(duplicate.recipients().Reaching(p), func(r *Recipient) bool { return r.Personal })
+		hears := slices.ContainsFunc(duplicate.recipients().Reaching(p), func(r *tracking.Recipient) bool { return r.Personal })
 		if hears && slices.Contains(people, p.PersonKey()) {
 			p.Misled = duplicate.ID
 		}
@@ -83,7 +85,7 @@ func (w *Wedding) NoteMisled(duplicate *Wedding, people []string) {
 func (w *Wedding) Inherit(duplicate *Wedding, people []string) {
 	duplicate.parts().tracker.NoteShownPlace()
 	told := *duplicate
-	told.Recipients = collect.Filter(duplicate.Recipients, func(r *Recipient) bool { return slices.Contains(people, w.PersonKey(r)) })
+	told.Recipients = collect.Filter(duplicate.Recipients, func(r *tracking.Recipient) bool { return slices.Contains(people, w.PersonKey(r)) })
 	w.absorbEntries(&told)
 	w.inheritDigests(duplicate)
 	w.noteReplaced(duplicate)
@@ -104,8 +106,8 @@ func (w *Wedding) Relinquish(people []string, now time.Time) {
 		if !slices.Contains(people, key) {
 			continue
 		}
-		own := func(r *Recipient) bool { return r.Personal && p.Owner.Includes(r.Owner) }
-		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return own(w.Peek(n.To)) })
+		own := func(r *tracking.Recipient) bool { return r.Personal && p.Owner.Includes(r.Owner) }
+		w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return own(w.Peek(n.To)) })
 		w.Recipients = slices.DeleteFunc(w.Recipients, own)
 		if person := w.People[key]; person != nil {
 			*person = answers.Person{Revoked: person.Revoked}

@@ -5,7 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestMergeLeavesASuccessorsIDVacant(t *testing.T) {
@@ -25,13 +28,13 @@ func TestMergeLeavesASuccessorsIDVacant(t *testing.T) {
 func TestPlaceInADuplicatesCancellationIsTakenBack(t *testing.T) {
 	t.Parallel()
 	own, duplicate := newNight(t, "email"), newNight(t, "email")
-	own.publish(wedding.Changes{"place": []byte("null")}, nil)
+	own.publish(facts.Changes{"place": []byte("null")}, nil)
 	own.morning()
 	duplicate.ID, duplicate.Recipients = "duplicate", nil // the introduction has not left
-	duplicate.change("status", wedding.Cancelled)
+	duplicate.change("status", facts.Cancelled)
 	duplicate.morning()
 	own.Inherit(duplicate.Wedding, []string{florist})
-	own.want(wedding.Delivered, "email1 change place Mill> status cancelled>planned")
+	own.want(tracking.Delivered, "email1 change place Mill> status cancelled>planned")
 }
 
 func TestPlainYesAfterADeletedDuplicateConfirmsNothing(t *testing.T) {
@@ -42,8 +45,8 @@ func TestPlainYesAfterADeletedDuplicateConfirmsNothing(t *testing.T) {
 	n.morning()
 	sayOK := func(text string) {
 		n.now = n.now.Add(time.Second)
-		yes := wedding.Remark{Person: florist, Text: text, Via: "sms", At: n.now}
-		if err := n.Acknowledge(n.Version, wedding.Answer{Via: "sms", At: n.now}, yes, n.methods["florist"][0].Address, n.now); err != nil {
+		yes := answers.Remark{Person: florist, Text: text, Via: "sms", At: n.now}
+		if err := n.Acknowledge(n.Version, answers.Answer{Via: "sms", At: n.now}, yes, n.methods["florist"][0].Address, n.now); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -53,11 +56,11 @@ func TestPlainYesAfterADeletedDuplicateConfirmsNothing(t *testing.T) {
 	if row := n.row("florist"); row.Answer != nil || row.Twin != "duplicate" || len(row.Remarks) != 1 {
 		t.Errorf("the row is %+v, want the duplicate and her text, but no answer", row)
 	}
-	if !slices.ContainsFunc(n.Notices, func(notice wedding.Notice) bool { return notice.Kind == wedding.NoticeReminder }) {
+	if !slices.ContainsFunc(n.Notices, func(notice messaging.Notice) bool { return notice.Kind == messaging.NoticeReminder }) {
 		t.Error("she does not get her link again")
 	}
 
 	n.NoteTold(florist, n.now)
 	sayOK("yes")
-	n.wantState("florist", wedding.StateConfirmed)
+	n.wantState("florist", tracking.StateConfirmed)
 }

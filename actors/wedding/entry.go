@@ -11,6 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
@@ -64,14 +66,14 @@ func (w *Wedding) Entry() *Entry {
 		Kinds:     w.Kinds,
 		Aliases:   slices.Clone(w.Aliases),
 		Private:   w.Private.String(),
-		Couple:    w.Facts[FactCouple].Current().Value,
+		Couple:    w.Facts[facts.Couple].Current().Value,
 		Start:     w.Start().Text,
-		Cancelled: w.Status() == Cancelled,
+		Cancelled: w.Status() == facts.Cancelled,
 		Channels:  slices.Clone(w.Channels),
 		Ways:      w.Ways,
 		Agency:    w.Agency,
 	}
-	if place := w.facts().Value(FactPlace); place != "" {
+	if place := w.facts().Value(facts.Place); place != "" {
 		e.Place = facts.Hash(place)
 	}
 	e.Settled = w.Recovery.settled()
@@ -100,7 +102,7 @@ func (w *Wedding) Entry() *Entry {
 	if e.Early {
 		due = times.Earlier(due, w.Notices[0].At.Add(recordWithin))
 	}
-	if slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind != NoticeAsked }) {
+	if slices.ContainsFunc(w.Notices, func(n messaging.Notice) bool { return n.Kind != messaging.NoticeAsked }) {
 		e.Due, e.Early = 1, false
 	} else if !due.IsZero() {
 		e.Due = due.Add(time.Second - 1).Unix()
@@ -127,7 +129,7 @@ func (e *Entry) Expired(now time.Time) bool {
 }
 
 // Admits reports whether an owner may see and change the entry's wedding. A nil owner is the product itself.
-func (e *Entry) Admits(owner Owner) bool {
+func (e *Entry) Admits(owner facts.Owner) bool {
 	isPlanner := len(owner) == 0 || isAgency(owner, e.Agency)
 	if isPlanner || e.Private == "" && e.identity().belongsTo(owner) {
 		return true
@@ -148,7 +150,7 @@ type Query struct {
 	From, To string // the first and the last local date, such as 2027-06-12; either may be empty
 	Name     string // words of the couple's name, in any order; case and accents are ignored
 	// Owner limits the result to the weddings that admit the owner, and adds the owner's private weddings of other weddings.
-	Owner      Owner
+	Owner      facts.Owner
 	Agency     string            // limits the result to an agency's weddings
 	AllPrivate bool              // includes every private wedding
 	Match      func(*Entry) bool // an optional further condition
@@ -184,10 +186,10 @@ func (w *Wedding) MayNeedPlanner() bool {
 			return true
 		}
 	}
-	troubled := func(r *Recipient) bool {
-		return tracking.HasRefusal(r) || r.Failures[FactStart].Reason == ReasonReleased
+	troubled := func(r *tracking.Recipient) bool {
+		return tracking.HasRefusal(r) || r.Failures[facts.Start].Reason == record.ReasonReleased
 	}
-	guests, room := facts.ParseCount(w.facts().Value(FactGuestCount)), facts.ParseCount(w.facts().Value(FactCapacity))
+	guests, room := facts.ParseCount(w.facts().Value(facts.GuestCount)), facts.ParseCount(w.facts().Value(facts.Capacity))
 	if guests != nil && room != nil && *guests > *room {
 		return true
 	}

@@ -6,6 +6,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // A supplier confirms values, so a change of the start needs a new answer.
@@ -14,18 +17,18 @@ func Example() {
 	w := wedding.New("ida-and-ben")
 	publish := func(seq uint64, payload string) {
 		now = now.Add(time.Hour)
-		s := &wedding.Statement{IDs: []string{w.ID}, Source: "api"}
+		s := &facts.Statement{IDs: []string{w.ID}, Source: "api"}
 		s.Read(&event.Event{Seq: seq, Type: "timeline.updated", Payload: []byte(payload), AcceptedAt: now}, nil)
 		w.Merge(now, s)
 	}
 	publish(1, `{"ceremonyTime": "2027-06-12T15:00:00+02:00", "venue": "Old Mill"}`)
 
-	florist := wedding.Participant{ID: "florist", Owner: wedding.Owner{wedding.SupplierVar: "42"}}
+	florist := team.Participant{ID: "florist", Owner: facts.Owner{facts.SupplierVar: "42"}}
 	if invalid := w.SetParticipant(florist, now); invalid != nil {
 		fmt.Println(invalid)
 		return
 	}
-	if err := w.Answer(florist.PersonKey(), w.Version, wedding.Answer{Via: wedding.ViaPhone, At: now}); err != nil {
+	if err := w.Answer(florist.PersonKey(), w.Version, answers.Answer{Via: answers.ViaPhone, At: now}); err != nil {
 		fmt.Println(err)
 		return
 	}

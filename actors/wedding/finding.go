@@ -8,30 +8,32 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-func (w *Wedding) factFindings() (all []Finding) {
+func (w *Wedding) factFindings() (all []readiness.Finding) {
 	for _, c := range w.Conflicts() {
-		f := Finding{Kind: FindingConflict, Subject: c.Fact, Remedy: "Find out which is right, then change the fact or dismiss the conflict."}
+		f := readiness.Finding{Kind: readiness.FindingConflict, Subject: c.Fact, Remedy: "Find out which is right, then change the fact or dismiss the conflict."}
 		c.Value, c.OtherValue = cmp.Or(c.Value, "nothing"), cmp.Or(c.OtherValue, "nothing")
 		switch {
-		case c.Kind == OverCapacity:
+		case c.Kind == facts.OverCapacity:
 			f.Detail = fmt.Sprintf("There are %s guests, but the venue has room for %s.", c.Value, c.OtherValue)
-			f.Remedy, f.Reason = "Talk to the venue and the couple, then change the numbers or dismiss the conflict.", OverCapacity
-		case c.Kind == Contradicts:
+			f.Remedy, f.Reason = "Talk to the venue and the couple, then change the numbers or dismiss the conflict.", facts.OverCapacity
+		case c.Kind == facts.Contradicts:
 			f.Detail = fmt.Sprintf("The schedule has two times: %s according to %s, but %s according to %s. The first one counts.",
 				c.Value, c.Source, c.OtherValue, c.OtherSource)
 			f.Remedy = "Check the other times of the schedule, then change it or dismiss the conflict."
-		case c.Kind == Disputed && c.Fact != FactSchedule:
+		case c.Kind == facts.Disputed && c.Fact != facts.Schedule:
 			f.Detail = fmt.Sprintf("%s proposes to change the %s to %s.", w.authorOf(c, c.OtherSource), facts.InWords(c.Fact), c.OtherValue)
-			f.Remedy, f.Reason = "Accept the proposal, or dismiss it.", Disputed
+			f.Remedy, f.Reason = "Accept the proposal, or dismiss it.", facts.Disputed
 		case cancelsBooking(c):
 			f.Detail = fmt.Sprintf("One booking of %s is cancelled according to %s, but another still stands.", w.authorOf(c, ""), c.Source)
-			f.Remedy, f.Reason = "Ask whether the supplier is still coming, then replace the supplier or dismiss the conflict.", string(BookingCancelled)
-		case c.Participant != "" && c.Kind == Overwritten:
+			f.Remedy, f.Reason = "Ask whether the supplier is still coming, then replace the supplier or dismiss the conflict.", string(tracking.BookingCancelled)
+		case c.Participant != "" && c.Kind == facts.Overwritten:
 			f.Detail = fmt.Sprintf("%s has changed the %s from %s to %s.", w.authorOf(c, c.Source), facts.InWords(c.Fact), c.OtherValue, c.Value)
 			f.Remedy = "Undo the change, or dismiss the conflict if it is right."
-		case c.Fact == FactSchedule:
+		case c.Fact == facts.Schedule:
 			f.Detail = fmt.Sprintf("The schedule from %s differs from the schedule from %s.", c.Source, c.OtherSource)
 		default:
 			f.Detail = fmt.Sprintf("The %s is %s according to %s, but %s according to %s.",
@@ -43,7 +45,7 @@ func (w *Wedding) factFindings() (all []Finding) {
 }
 
 // authorOf returns the name of a conflict's participant, or else the source.
-func (w *Wedding) authorOf(c Conflict, source string) string {
+func (w *Wedding) authorOf(c facts.Conflict, source string) string {
 	if p := w.ParticipantByID(c.Participant); p != nil && cancelsBooking(c) {
 		return cmp.Or(p.Name, p.ID)
 	}
@@ -54,14 +56,14 @@ func (w *Wedding) authorOf(c Conflict, source string) string {
 }
 
 // scheduleFindings returns what preflight reports about the run sheet.
-func (w *Wedding) scheduleFindings() []Finding {
-	if w.Facts[FactSchedule] == nil {
+func (w *Wedding) scheduleFindings() []readiness.Finding {
+	if w.Facts[facts.Schedule] == nil {
 		return nil
 	}
-	return collect.Map(w.schedule().Warnings(nil, w.exemptions()), func(warning ScheduleWarning) Finding {
-		f := Finding{Kind: FindingSchedule, Subject: FactSchedule, Detail: warning.Message, Warning: warning.ID}
+	return collect.Map(w.schedule().Warnings(nil, w.exemptions()), func(warning runsheet.ScheduleWarning) readiness.Finding {
+		f := readiness.Finding{Kind: readiness.FindingSchedule, Subject: facts.Schedule, Detail: warning.Message, Warning: warning.ID}
 		switch {
-		case warning.Kind == WarningUnfilled:
+		case warning.Kind == runsheet.WarningUnfilled:
 			f.Remedy = "Add a supplier with that role, or dismiss the warning if none is needed."
 		case warning.ID != "":
 			f.Remedy = "Change the times, or dismiss the warning if they are right."

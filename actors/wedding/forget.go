@@ -8,6 +8,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // Match is a Person of a wedding whom a data subject's address reaches or has reached.
@@ -24,7 +28,7 @@ func (m *Match) Gave(by string) bool {
 }
 
 // contactOf returns a recipient's address, which may be in its integration's settings.
-func contactOf(dir Directory, r *Recipient) string {
+func contactOf(dir Directory, r *tracking.Recipient) string {
 	if m, ok := dir.Describe(r.Address); ok {
 		return m.Contact
 	}
@@ -51,7 +55,7 @@ func (w *Wedding) Matches(dir Directory, who *event.DataSubject) (all []Match) {
 }
 
 // match reports whether a person is, or works for, the supplier with the given owner.
-func (w *Wedding) match(dir Directory, who *event.DataSubject, owner Owner) (m Match, found bool) {
+func (w *Wedding) match(dir Directory, who *event.DataSubject, owner facts.Owner) (m Match, found bool) {
 	m.Key = owner.String()
 	add := func(contact string, inUse bool) {
 		sameKind := strings.Contains(contact, "@") == strings.Contains(who.Name, "@") &&
@@ -69,7 +73,7 @@ func (w *Wedding) match(dir Directory, who *event.DataSubject, owner Owner) (m M
 	}
 	for _, p := range w.team().RolesEver(m.Key) {
 		for _, method := range dir.Methods(w, p) {
-			add(method.Contact, method.Kind != KindSystem)
+			add(method.Contact, method.Kind != tracking.KindSystem)
 		}
 		m.IDs, found = append(m.IDs, p.ID), found || who.In(p.Phone) || who.In(p.Name)
 	}
@@ -79,7 +83,7 @@ func (w *Wedding) match(dir Directory, who *event.DataSubject, owner Owner) (m M
 // Forget removes a person's name, number and answers, revokes their links, and returns what it has removed. The supplier
 // remains a participant. Call it before [Wedding.Scrub], which removes the addresses that identify the person.
 func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
-	s := scrubber{wedding: PublicID(w.ID)}
+	s := scrubber{wedding: facts.PublicID(w.ID)}
 	for _, m := range w.Matches(dir, who) {
 		before, alone, revoked := len(s.found), len(m.Colleagues) == 0, []uint64{0}
 		for _, p := range w.team().RolesEver(m.Key) {
@@ -90,23 +94,23 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 				p.Phone = ""
 			}
 		}
-		theirAnswer := func(a *Answer) bool { return a != nil && m.Gave(a.By) && s.noteAnswer(a) }
+		theirAnswer := func(a *answers.Answer) bool { return a != nil && m.Gave(a.By) && s.noteAnswer(a) }
 		if p := w.People[m.Key]; p != nil && theirAnswer(p.Answer) {
 			*p = answers.Person{Revoked: p.Revoked}
 		}
-		theirs := func(r *Remark) bool {
+		theirs := func(r *answers.Remark) bool {
 			wrote := r != nil && r.Person == m.Key && m.Gave(r.By)
 			return wrote && s.note("remark", r.Text)
 		}
 		w.Remarks = slices.DeleteFunc(w.Remarks, theirs)
-		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool {
+		w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool {
 			return theirs(n.Remark) || n.Person == m.Key && theirAnswer(n.Answer)
 		})
-		w.Recipients = slices.DeleteFunc(w.Recipients, func(r *Recipient) bool {
+		w.Recipients = slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool {
 			if w.PersonKey(r) != m.Key || !who.In(contactOf(dir, r)) {
 				return false
 			}
-			revoked = append(revoked, MailboxTag(r.To))
+			revoked = append(revoked, answers.MailboxTag(r.To))
 			if !r.DeliveredAt.IsZero() && len(w.Secrets) > 0 {
 				s.note("link", "last sent at "+r.DeliveredAt.UTC().Format(time.RFC3339))
 			}
@@ -115,7 +119,7 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 		if alone {
 			revoked = []uint64{answers.EveryMailbox}
 		}
-		if !slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.PersonKey() == m.Key }) {
+		if !slices.ContainsFunc(w.Participants, func(p *team.Participant) bool { return p.PersonKey() == m.Key }) {
 			delete(w.People, m.Key) // the links have ended with the recipient
 		} else if len(s.found) > before {
 			w.people().RevokeLinks(m.Key, revoked...)

@@ -37,9 +37,9 @@ type identity struct {
 	aliases []string
 }
 
-func (w *Wedding) identity() identity { return identity{&w.Kinds, PublicID(w.ID), w.Aliases} }
+func (w *Wedding) identity() identity { return identity{&w.Kinds, facts.PublicID(w.ID), w.Aliases} }
 
-func (e *Entry) identity() identity { return identity{&e.Kinds, PublicID(e.ID), e.Aliases} }
+func (e *Entry) identity() identity { return identity{&e.Kinds, facts.PublicID(e.ID), e.Aliases} }
 
 func (x identity) lists(id string) bool { return id == x.id || slices.Contains(x.aliases, id) }
 
@@ -61,7 +61,7 @@ func (x identity) answers(n event.WeddingName) bool {
 }
 
 // belongsTo reports whether an owner is the wedding's couple.
-func (x identity) belongsTo(owner Owner) bool {
+func (x identity) belongsTo(owner facts.Owner) bool {
 	n := owner.Name()
 	if n.Kind == event.CoupleID {
 		return x.answers(n) || slices.Contains(x.CoupleIDs, n.ID)
@@ -92,7 +92,7 @@ func (w *Wedding) Named(id string) bool { return w.identity().answers(event.Pars
 
 // Name returns a name that will always lead to this wedding.
 func (w *Wedding) Name() event.WeddingName {
-	switch id := event.ParseWeddingName(PublicID(w.ID)); {
+	switch id := event.ParseWeddingName(facts.PublicID(w.ID)); {
 	case w.WeddingID != "":
 		return facts.WeddingName(w.WeddingID)
 	case slices.Contains(w.CoupleIDs, id.ID):
@@ -154,15 +154,15 @@ func New(id string) *Wedding {
 // names the couple until an event says otherwise.
 func (w *Wedding) Claim(n event.WeddingName) {
 	key := w.ID
-	if explicit := event.ParseWeddingName(PublicID(key)); explicit.Kind != event.BareID {
+	if explicit := event.ParseWeddingName(facts.PublicID(key)); explicit.Kind != event.BareID {
 		n = explicit
 	}
 	switch {
 	case n.Kind == event.CoupleID:
 		w.CoupleIDs = []string{n.ID}
 	case n.Kind == event.WeddingID:
-		w.WeddingID, w.Strict = n.ID, n.IsNumber() || PublicID(key) != n.ID
-		if key == PublicID(key) {
+		w.WeddingID, w.Strict = n.ID, n.IsNumber() || facts.PublicID(key) != n.ID
+		if key == facts.PublicID(key) {
 			w.ID = n.ID
 		}
 	case n.IsNumber():
@@ -172,7 +172,7 @@ func (w *Wedding) Claim(n event.WeddingName) {
 }
 
 // Takes reports whether a statement with the given names is about this wedding.
-func (w *Wedding) Takes(s *Statement) bool {
+func (w *Wedding) Takes(s *facts.Statement) bool {
 	x, names := w.identity(), s.Named()
 	switch n := names[0]; {
 	case n.Kind == event.BareID: // as the weddingId of an event, a number cannot name another wedding's couple
@@ -195,7 +195,7 @@ func (w *Wedding) Takes(s *Statement) bool {
 }
 
 // Adopts reports whether the stored wedding is the couple's in a statement with two names, and lacks a wedding ID.
-func (w *Wedding) Adopts(s *Statement) bool {
+func (w *Wedding) Adopts(s *facts.Statement) bool {
 	couple := s.Named()[1]
 	if !w.identity().answers(couple) || w.WeddingID != "" {
 		return false
@@ -219,14 +219,14 @@ func (e *Entry) Borrows(id string) bool {
 }
 
 // namesOthers reports whether a statement calls the couple by an unrelated name.
-func (w *Wedding) namesOthers(s *Statement) bool {
-	return unrelated(w.Facts[FactCouple].Current().Value, facts.StatedCouple(s))
+func (w *Wedding) namesOthers(s *facts.Statement) bool {
+	return unrelated(w.Facts[facts.Couple].Current().Value, facts.StatedCouple(s))
 }
 
 // unrelated reports whether two names of couples are known and have no word in common.
 func unrelated(a, b string) bool {
 	words := func(name string) []string {
-		return slices.DeleteFunc(strings.FieldsFunc(Fold(name), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }),
+		return slices.DeleteFunc(strings.FieldsFunc(facts.Fold(name), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }),
 			func(word string) bool { return slices.Contains([]string{"and", "und", "et", "y", "e"}, word) })
 	}
 	theirs := words(b)
@@ -336,7 +336,7 @@ func (w *Wedding) CoupleChannels(preferred string) (coupleID string, channels []
 }
 
 // calendarID returns the ID in the wedding's calendar entries.
-func (w *Wedding) calendarID() string { return calendarID(PublicID(w.Key())) }
+func (w *Wedding) calendarID() string { return calendarID(facts.PublicID(w.Key())) }
 
 var namesSeed = maphash.MakeSeed()
 

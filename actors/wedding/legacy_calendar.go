@@ -12,15 +12,15 @@ import (
 // CalendarEntry is what an earlier release stored about a wedding in one owner's calendar. It does not say who stated
 // the facts, so they may be the owner's own.
 type CalendarEntry struct {
-	Owner     Owner     `json:"owner"`
-	Couple    string    `json:"couple,omitempty"`
-	Start     time.Time `json:"start,omitzero"`
-	End       time.Time `json:"end,omitzero"`
-	AllDay    bool      `json:"allDay,omitempty"`
-	Place     string    `json:"place,omitempty"`
-	Cancelled bool      `json:"cancelled,omitempty"` // the wedding or any one booking
-	Changed   time.Time `json:"changed"`
-	Channels  []string  `json:"channels,omitempty"`
+	Owner     facts.Owner `json:"owner"`
+	Couple    string      `json:"couple,omitempty"`
+	Start     time.Time   `json:"start,omitzero"`
+	End       time.Time   `json:"end,omitzero"`
+	AllDay    bool        `json:"allDay,omitempty"`
+	Place     string      `json:"place,omitempty"`
+	Cancelled bool        `json:"cancelled,omitempty"` // the wedding or any one booking
+	Changed   time.Time   `json:"changed"`
+	Channels  []string    `json:"channels,omitempty"`
 }
 
 // The Stamp.At of imported facts. Every event is newer, and a couple's calendar takes precedence over a supplier's.
@@ -32,8 +32,8 @@ const (
 // Import adds a calendar entry's facts, as older than any event. It adds no participant and no alias to a shared wedding. A
 // cancellation becomes a problem for the planner, because it may have concerned only a booking.
 func (w *Wedding) Import(now time.Time, e *CalendarEntry) {
-	s := &Statement{
-		Source: ImportSource, Author: Owner{ImportSource: e.Owner.String()}, // an author who implies nothing
+	s := &facts.Statement{
+		Source: facts.ImportSource, Author: facts.Owner{facts.ImportSource: e.Owner.String()}, // an author who implies nothing
 		Stamp: event.Stamp{At: importedFromSupplier, Accepted: max(e.Changed.UnixMicro(), 1)},
 	}
 	if couple := e.Owner.Couple(); w.identity().belongsTo(e.Owner) {
@@ -46,14 +46,14 @@ func (w *Wedding) Import(now time.Time, e *CalendarEntry) {
 			facts.AddFact(s, fact, value)
 		}
 	}
-	state(FactCouple, e.Couple, e.Couple != "")
-	state(FactPlace, e.Place, e.Place != "")
-	state(FactDate, e.Start.Format(time.DateOnly), e.AllDay)
-	state(FactStart, e.Start.Format(time.RFC3339), !e.AllDay && !e.Start.IsZero())
-	state(FactEnd, e.End.Format(time.RFC3339), !e.End.IsZero())
+	state(facts.Couple, e.Couple, e.Couple != "")
+	state(facts.Place, e.Place, e.Place != "")
+	state(facts.Date, e.Start.Format(time.DateOnly), e.AllDay)
+	state(facts.Start, e.Start.Format(time.RFC3339), !e.AllDay && !e.Start.IsZero())
+	state(facts.End, e.End.Format(time.RFC3339), !e.End.IsZero())
 	if e.Cancelled {
 		s.Problems = map[string]string{
-			FactStatus: "before the upgrade, the wedding or one of its bookings was cancelled; set the status to say which",
+			facts.Status: "before the upgrade, the wedding or one of its bookings was cancelled; set the status to say which",
 		}
 	}
 	w.Merge(now, s)
@@ -65,7 +65,7 @@ func (w *Wedding) Import(now time.Time, e *CalendarEntry) {
 // OnlyImported reports whether everything in the stored wedding came from [Wedding.Import].
 func (w *Wedding) OnlyImported() bool {
 	for _, f := range w.Facts {
-		if f.Current().Source != ImportSource {
+		if f.Current().Source != facts.ImportSource {
 			return false
 		}
 	}
@@ -75,11 +75,11 @@ func (w *Wedding) OnlyImported() bool {
 
 // StatusStated reports whether an event has stated the wedding's status, or that of one of a participant's bookings.
 // For any other owner, every booking counts.
-func (w *Wedding) StatusStated(owner Owner) bool {
+func (w *Wedding) StatusStated(owner facts.Owner) bool {
 	p := w.ParticipantOf(owner)
 	for name, f := range w.Facts {
 		ownBooking := facts.IsBooking(name) && (p == nil || slices.Contains(p.Bookings, name))
-		if f.Current().Value != "" && (name == FactStatus || ownBooking) {
+		if f.Current().Value != "" && (name == facts.Status || ownBooking) {
 			return true
 		}
 	}

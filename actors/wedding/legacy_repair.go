@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
@@ -90,7 +91,7 @@ func (w *Wedding) PlanRepair(seen []facts.Sighting, pairs Pairs) Repair {
 		return slices.Contains(r.Aliases, id) || !isNumber(id) || r.owns(id)
 	})
 	unexplainedAliases := len(w.Aliases) > 1 && len(left) > 0
-	replacesCouple := func(c Change) bool { return c.Fact == FactCouple && unrelated(c.Value, c.Previous) }
+	replacesCouple := func(c facts.Change) bool { return c.Fact == facts.Couple && unrelated(c.Value, c.Previous) }
 	if len(r.Events) > 0 || unexplainedAliases || slices.ContainsFunc(w.History, replacesCouple) {
 		r.Mixed = true
 	}
@@ -100,7 +101,7 @@ func (w *Wedding) PlanRepair(seen []facts.Sighting, pairs Pairs) Repair {
 // foreignNames returns the first names of the events that are about other weddings.
 func (w *Wedding) foreignNames(own []event.WeddingName, seen []facts.Sighting, pairs Pairs) map[event.WeddingName]bool {
 	first := collect.First(seen, func(s facts.Sighting) bool { return s.Couple != "" && slices.Contains(own, s.Names[0]) })
-	couple := cmp.Or(first.Couple, w.Facts[FactCouple].Current().Value)
+	couple := cmp.Or(first.Couple, w.Facts[facts.Couple].Current().Value)
 	foreign := map[event.WeddingName]bool{}
 	for _, s := range seen {
 		n := s.Names[0]
@@ -200,20 +201,20 @@ const mixedDetail = "Before the upgrade, this wedding may have been merged with 
 
 // Statements returns the statements that flag the other weddings and give them their names. They must be applied after all weddings
 // have been repaired.
-func (r *Repair) Statements(now time.Time) []*Statement {
-	all := collect.Map(r.Others, func(names []event.WeddingName) *Statement { return mixedStatement(names, now) })
+func (r *Repair) Statements(now time.Time) []*facts.Statement {
+	all := collect.Map(r.Others, func(names []event.WeddingName) *facts.Statement { return mixedStatement(names, now) })
 	if r.Neighbor != nil {
 		all = append(all, namingStatement(r.Neighbor, now))
 	}
 	return all
 }
 
-func namingStatement(names []event.WeddingName, now time.Time) *Statement {
+func namingStatement(names []event.WeddingName, now time.Time) *facts.Statement {
 	ids := collect.Map(names, func(n event.WeddingName) string { return n.ID })
-	return &Statement{IDs: ids, Names: names, Stamp: facts.StampAt(now), Source: "upgrade"}
+	return &facts.Statement{IDs: ids, Names: names, Stamp: facts.StampAt(now), Source: "upgrade"}
 }
 
-func mixedStatement(names []event.WeddingName, now time.Time) *Statement {
+func mixedStatement(names []event.WeddingName, now time.Time) *facts.Statement {
 	s := namingStatement(names, now)
 	s.Problems = map[string]string{subjectIdentity: mixedDetail}
 	return s
@@ -258,20 +259,20 @@ func (w *Wedding) removeEvents(r *Repair) {
 	foreign := func(s event.Stamp) bool { _, found := slices.BinarySearch(r.Events, s.Seq); return found }
 	foreignChannel := func(channel string) bool { return slices.Contains(r.Channels, channel) }
 	maps.DeleteFunc(w.Facts, func(_ string, f *facts.Fact) bool {
-		if f.Claims = slices.DeleteFunc(f.Claims, func(c Claim) bool { return foreign(c.Stamp) }); f.Dissent != nil && foreign(f.Dissent.Stamp) {
+		if f.Claims = slices.DeleteFunc(f.Claims, func(c facts.Claim) bool { return foreign(c.Stamp) }); f.Dissent != nil && foreign(f.Dissent.Stamp) {
 			f.Dissent = nil
 		}
 		return len(f.Claims) == 0 && f.Dissent == nil
 	})
-	maps.DeleteFunc(w.Problems, func(_ string, c Claim) bool { return foreign(c.Stamp) })
+	maps.DeleteFunc(w.Problems, func(_ string, c facts.Claim) bool { return foreign(c.Stamp) })
 	w.Channels = slices.DeleteFunc(w.Channels, foreignChannel)
-	w.Participants = slices.DeleteFunc(w.Participants, func(p *Participant) bool {
+	w.Participants = slices.DeleteFunc(w.Participants, func(p *team.Participant) bool {
 		p.Bookings = slices.DeleteFunc(p.Bookings, func(name string) bool { return w.Facts[name] == nil })
 		ownChannel := func(channel string) bool { return !foreignChannel(channel) }
 		return !p.Explicit && len(p.Channels) > 0 && !slices.ContainsFunc(p.Channels, ownChannel)
 	})
-	w.Recipients = slices.DeleteFunc(w.Recipients, func(to *Recipient) bool {
-		to.Pending = slices.DeleteFunc(to.Pending, func(p *Pending) bool { return foreign(p.Stamp) })
+	w.Recipients = slices.DeleteFunc(w.Recipients, func(to *tracking.Recipient) bool {
+		to.Pending = slices.DeleteFunc(to.Pending, func(p *tracking.Pending) bool { return foreign(p.Stamp) })
 		maps.DeleteFunc(to.Failures, func(_ string, f tracking.Failure) bool { return foreign(f.Stamp) })
 		maps.DeleteFunc(to.Owed, func(name string, delivered facts.DeliveredValue) bool {
 			return foreign(delivered.Stamp) || foreign(to.Holds[name].Stamp)

@@ -15,14 +15,14 @@ import (
 // is such a newer list. Until then, the schedule stays as everybody knows it.
 
 // ExtendedList returns the whole schedule if a supplier's list adds to it, now or after the given statements.
-func (w *Wedding) ExtendedList(statements ...*Statement) (Claim, bool) {
-	whole := w.Facts[FactSchedule].Current()
+func (w *Wedding) ExtendedList(statements ...*facts.Statement) (facts.Claim, bool) {
+	whole := w.Facts[facts.Schedule].Current()
 	if whole.Value == "" || w.Private != nil {
-		return Claim{}, false
+		return facts.Claim{}, false
 	}
-	extends := func(s *Statement) bool {
+	extends := func(s *facts.Statement) bool {
 		return s.Scope != "" && !s.Derived && slices.ContainsFunc(s.Facts, func(f event.Fact) bool {
-			return f.Name == FactSchedule && f.Stamp.After(whole.Stamp)
+			return f.Name == facts.Schedule && f.Stamp.After(whole.Stamp)
 		})
 	}
 	return whole, slices.ContainsFunc(statements, extends) || slices.ContainsFunc(w.facts().ScheduleParts(), facts.IsList)
@@ -31,13 +31,13 @@ func (w *Wedding) ExtendedList(statements ...*Statement) (Claim, bool) {
 // ScopeOfOldList returns the scope of the whole schedule if release 1.2 has stored it and it was delivered to one supplier
 // alone. Otherwise it returns "". It is for a list whose event has expired.
 func (w *Wedding) ScopeOfOldList() string {
-	published := w.Facts[FactSchedule].Current().Stamp
+	published := w.Facts[facts.Schedule].Current().Stamp
 	if w.Sheets != nil && w.Sheets.At != published.At { // only adoptSheets dates the sheets like their list
 		return ""
 	}
 	var scopes []string
 	for _, r := range w.Recipients {
-		delivered := r.Holds[FactSchedule].Stamp
+		delivered := r.Holds[facts.Schedule].Stamp
 		switch {
 		case !facts.SamePublish(delivered, published):
 		case delivered != published: // a copy on another channel
@@ -56,7 +56,7 @@ func (w *Wedding) ScopeOfOldList() string {
 // been published before. Their items do not change, so their confirmations still count.
 func (w *Wedding) ScopeList(scope string, now time.Time) {
 	w.adoptSheets()
-	whole, inEffect := w.Facts[FactSchedule].Current(), w.facts().ScheduleParts()
+	whole, inEffect := w.Facts[facts.Schedule].Current(), w.facts().ScheduleParts()
 	scopes := collect.AppendNew(w.earlierHolders(whole), scope)
 	unchanged := map[string]string{} // the value of the schedule of each supplier without a newer list
 	for _, key := range scopes {
@@ -65,7 +65,7 @@ func (w *Wedding) ScopeList(scope string, now time.Time) {
 		}
 	}
 	maps.DeleteFunc(w.Facts, func(name string, _ *facts.Fact) bool { return facts.IsList(name) && !slices.Contains(inEffect, name) })
-	w.Facts[FactSchedule].Claims = nil
+	w.Facts[facts.Schedule].Claims = nil
 	for _, key := range scopes {
 		w.facts().Add(facts.ListPrefix+key, whole)
 	}
@@ -74,10 +74,10 @@ func (w *Wedding) ScopeList(scope string, now time.Time) {
 }
 
 // earlierHolders returns the scopes of the suppliers who have the whole schedule from an earlier event than its own.
-func (w *Wedding) earlierHolders(whole Claim) (scopes []string) {
+func (w *Wedding) earlierHolders(whole facts.Claim) (scopes []string) {
 	for _, r := range w.Recipients {
-		earlier := whole.Stamp.After(r.Holds[FactSchedule].Stamp)
-		if scope := r.Owner.Scope(); scope != "" && earlier && w.Holding(r, FactSchedule) {
+		earlier := whole.Stamp.After(r.Holds[facts.Schedule].Stamp)
+		if scope := r.Owner.Scope(); scope != "" && earlier && w.Holding(r, facts.Schedule) {
 			scopes = collect.AppendNew(scopes, scope)
 		}
 	}
@@ -86,30 +86,30 @@ func (w *Wedding) earlierHolders(whole Claim) (scopes []string) {
 
 // adoptSheets gives people their own values in a stored wedding from an earlier release, where they have the hash of the whole list.
 func (w *Wedding) adoptSheets() {
-	if w.Sheets != nil || !w.facts().Stated(FactSchedule) {
+	if w.Sheets != nil || !w.facts().Stated(facts.Schedule) {
 		return
 	}
-	whole, since := facts.CompactValue(FactSchedule, w.facts().Value(FactSchedule)), uint64(0)
+	whole, since := facts.CompactValue(facts.Schedule, w.facts().Value(facts.Schedule)), uint64(0)
 	for _, c := range w.History {
-		if c.Fact == FactSchedule {
+		if c.Fact == facts.Schedule {
 			since = c.Version
 		}
 	}
-	w.noteSheets(since, w.Facts[FactSchedule].Current().Stamp.Time())
+	w.noteSheets(since, w.Facts[facts.Schedule].Current().Stamp.Time())
 	w.renameSchedules(func(_, value string) bool { return value == whole })
 }
 
 // renameSchedules gives people their current value of the schedule in place of another that stands for the same items.
 func (w *Wedding) renameSchedules(sameItems func(person, value string) bool) {
 	for _, r := range w.Recipients {
-		if delivered, ok := r.Holds[FactSchedule]; ok && r.Personal && sameItems(w.PersonKey(r), delivered.Value) {
+		if delivered, ok := r.Holds[facts.Schedule]; ok && r.Personal && sameItems(w.PersonKey(r), delivered.Value) {
 			delivered.Value = w.snapshot().ScheduleFor(w.PersonKey(r))
-			r.Holds[FactSchedule] = delivered
+			r.Holds[facts.Schedule] = delivered
 		}
 	}
 	for key, p := range w.People {
-		if value, ok := p.Values[FactSchedule]; ok && sameItems(key, value) {
-			p.Values[FactSchedule] = w.snapshot().ScheduleFor(key)
+		if value, ok := p.Values[facts.Schedule]; ok && sameItems(key, value) {
+			p.Values[facts.Schedule] = w.snapshot().ScheduleFor(key)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
@@ -38,12 +39,12 @@ func (w *Wedding) mayHaveLeftOut() bool {
 	if w.Telling || w.Private != nil {
 		return false
 	}
-	unknown := func(p *Participant) bool { return p.Notify == nil && len(w.recipients().Reaching(p)) == 0 }
+	unknown := func(p *team.Participant) bool { return p.Notify == nil && len(w.recipients().Reaching(p)) == 0 }
 	return slices.ContainsFunc(w.Active(), unknown) || slices.ContainsFunc(w.Recipients, w.isBehind)
 }
 
 // isBehind reports whether a participant's or the couple's recipient has not been sent a value that it needs.
-func (w *Wedding) isBehind(r *Recipient) bool {
+func (w *Wedding) isBehind(r *tracking.Recipient) bool {
 	if w.ParticipantOf(r.Owner) == nil && r.Owner.Couple() == "" {
 		return false
 	}
@@ -51,8 +52,8 @@ func (w *Wedding) isBehind(r *Recipient) bool {
 	b := tracker.BriefAt(r)
 	return slices.ContainsFunc(w.facts().Names(), func(name string) bool {
 		known := r.Holds[name].Value
-		essential := facts.IsStart(name) || facts.DecidesNeed(name) || name == FactPlace || name == FactEnd
-		state, _ := tracker.FactState(b, []*Recipient{r}, name)
+		essential := facts.IsStart(name) || facts.DecidesNeed(name) || name == facts.Place || name == facts.End
+		state, _ := tracker.FactState(b, []*tracking.Recipient{r}, name)
 		return state == tracking.NotNotified && (known != "" || essential) && w.snapshot().Concerns(b.Roles, name, known)
 	})
 }

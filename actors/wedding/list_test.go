@@ -7,8 +7,9 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/facts/factstest"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestContradictingList(t *testing.T) {
@@ -16,7 +17,7 @@ func TestContradictingList(t *testing.T) {
 	s := sheetStage(t, saturday, nil)
 	sent := s.set(`{"schedule":[{"time":"14:15","title":"Ceremony"}]}`)
 	all := s.Conflicts()
-	if len(all) != 1 || all[0].Kind != wedding.Contradicts || all[0].Value != "Ceremony, 15:00" || all[0].OtherValue != "Ceremony, 14:15" {
+	if len(all) != 1 || all[0].Kind != facts.Contradicts || all[0].Value != "Ceremony, 15:00" || all[0].OtherValue != "Ceremony, 14:15" {
 		t.Errorf("the conflicts are %+v", all)
 	}
 	if sum := sent["dj"]; sum.Start != saturday || sum.Sheet.Lines[0].Start != saturday {
@@ -33,7 +34,7 @@ func TestASuppliersOtherTimeNeedsThePlanner(t *testing.T) {
 	s.answer(florist, false)
 	s.listFrom("2", `["17:00 Dinner","21:00 First dance"]`)
 	s.wantTimes("ceremony 15:00, dinner 19:00, first-dance 21:00")
-	s.wantState("florist", wedding.StateConfirmed)
+	s.wantState("florist", tracking.StateConfirmed)
 	all := s.Conflicts()
 	if len(all) != 1 || all[0].Value != "Dinner, 19:00" || all[0].OtherValue != "Dinner, 17:00" || all[0].OtherSource != "api:supplierId=2" {
 		t.Errorf("the conflicts are %+v", all)
@@ -41,7 +42,7 @@ func TestASuppliersOtherTimeNeedsThePlanner(t *testing.T) {
 	if r := s.Attention(s, s.now); r == nil || !strings.Contains(r.Problems[0].Detail, "Dinner, 17:00") || !s.MayNeedPlanner() {
 		t.Errorf("the planner is shown %+v", r)
 	}
-	if s.DismissConflict(wedding.FactSchedule); s.Attention(s, s.now) != nil || s.MayNeedPlanner() {
+	if s.DismissConflict(facts.Schedule); s.Attention(s, s.now) != nil || s.MayNeedPlanner() {
 		t.Error("the dismissed conflict still needs the planner")
 	}
 }
@@ -75,12 +76,12 @@ func TestSuppliersListsAreSeparate(t *testing.T) {
 					t.Errorf("%s has %s want %s", key, &got, want)
 				}
 			}
-			s.wantState("florist", wedding.StateConfirmed)
+			s.wantState("florist", tracking.StateConfirmed)
 			s.must(s.AskAgain(s, "dj", s.now))
 			s.runUntil(s.now)
 			s.answer(dj, false)
 			s.listFrom("1", strings.Replace(flowers, "22:00", "23:00", 1))
-			s.wantState("dj", wedding.StateConfirmed)
+			s.wantState("dj", tracking.StateConfirmed)
 			s.set(`{"start":"2027-06-12T16:00:00+02:00"}`)
 			if s.Question(florist, s.now).Answer != nil {
 				t.Error("the ceremony no longer concerns the florist")
@@ -98,19 +99,19 @@ func TestEarlierStoredWeddingStaysConfirmed(t *testing.T) {
 	s.Wedding, s.seq, s.now = nil, 10, s.now.AddDate(0, 0, 1)
 	s.must(event.Decode(record, &s.Wedding))
 	s.Obey(s)
-	s.wantState("florist", wedding.StateConfirmed)
-	s.wantState("dj", wedding.StateConfirmed)
+	s.wantState("florist", tracking.StateConfirmed)
+	s.wantState("dj", tracking.StateConfirmed)
 	s.wantTimes("ceremony 15:00, dinner 19:00")
 	sent := s.edit(items{"check": {Title: "Sound check", Time: "13:00", Participants: only("dj")}})
 	if len(sent) != 1 || sent["dj"].Sheet.Lines[0].Change != event.LineAdded {
 		t.Errorf("the DJ's item sends %+v", sent)
 	}
-	s.wantState("florist", wedding.StateConfirmed)
-	s.wantState("dj", wedding.Delivered)
+	s.wantState("florist", tracking.StateConfirmed)
+	s.wantState("dj", tracking.Delivered)
 	if sent := s.edit(items{"dinner": {Title: "Dinner", Time: "19:30"}}); len(sent) != 2 {
 		t.Errorf("everybody's item sends %+v", sent)
 	}
-	s.wantState("florist", wedding.Delivered)
+	s.wantState("florist", tracking.Delivered)
 }
 
 func FuzzList(f *testing.F) {

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
@@ -120,10 +121,10 @@ func (w *Wedding) absorbDraft(other *Wedding, renamed func(string) string, now t
 	for name, v := range values {
 		if item, ok := runsheet.ReadItem(v.Value); ok && facts.IsSchedulePart(name) {
 			item.Participants = collect.Map(item.Participants, renamed)
-			v.Value = runsheet.StoredItem(name[len(ItemPrefix):], item)
+			v.Value = runsheet.StoredItem(name[len(facts.ItemPrefix):], item)
 			values[name] = v
 		}
 	}
 	maps.Copy(values, w.Draft.Values)
-	w.Draft.Replace(Draft{Values: values}, now)
+	w.Draft.Replace(editing.Draft{Values: values}, now)
 }

@@ -23,7 +23,7 @@ func (w *Wedding) absorbTeam(other *Wedding, now time.Time) {
 			w.keepDefaultChannel(p)
 		}
 		if !w.team().Absorb(own, p) && p.Removed.IsZero() {
-			w.NoteSurplus(limitParticipants, p.ID, &Statement{Stamp: facts.StampAt(now), Source: "api"})
+			w.NoteSurplus(limitParticipants, p.ID, &facts.Statement{Stamp: facts.StampAt(now), Source: "api"})
 		}
 		if p.Removed.IsZero() || ids[old] == "" { // a replacement has taken over the items
 			ids[old] = p.ID
@@ -32,7 +32,7 @@ func (w *Wedding) absorbTeam(other *Wedding, now time.Time) {
 	w.noteJoined()
 	renamed := func(id string) string { return cmp.Or(ids[id], id) }
 	for name, f := range other.Facts {
-		if strings.HasPrefix(name, ItemPrefix) {
+		if strings.HasPrefix(name, facts.ItemPrefix) {
 			runsheet.Reassign(f, func(participants []string) []string { return collect.Map(participants, renamed) })
 		}
 	}

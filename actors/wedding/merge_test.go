@@ -11,6 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // merged is the time of every merge.
@@ -26,12 +28,12 @@ type said struct {
 func update(payload string) said { return said{payload: payload} }
 
 // statement returns what the event says if it has the given position in the log, and occurred at the given minute.
-func (s said) statement(seq, minute int, owners map[string]string) *wedding.Statement {
+func (s said) statement(seq, minute int, owners map[string]string) *facts.Statement {
 	ev := &event.Event{
 		Seq: uint64(seq), Channel: "couple:updates:w", Type: "timeline.updated", Payload: json.RawMessage("{" + s.payload + "}"),
 		OccurredAt: merged.Add(time.Duration(minute) * time.Minute), AcceptedAt: merged.Add(time.Duration(100+seq/10) * time.Minute),
 	}
-	st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+	st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 	if s.kind != "" {
 		ev.Type = s.kind
 	}
@@ -39,7 +41,7 @@ func (s said) statement(seq, minute int, owners map[string]string) *wedding.Stat
 		st.Source = s.source
 	}
 	if s.supplier != "" {
-		st.Author = wedding.Owner{"supplierId": s.supplier}
+		st.Author = facts.Owner{"supplierId": s.supplier}
 	}
 	if s.items != nil {
 		ev.Intent = &event.Intent{Items: s.items, Derived: true}
@@ -48,7 +50,7 @@ func (s said) statement(seq, minute int, owners map[string]string) *wedding.Stat
 	return st
 }
 
-func mergeAll(id string, all []*wedding.Statement) *wedding.Wedding {
+func mergeAll(id string, all []*facts.Statement) *wedding.Wedding {
 	w := &wedding.Wedding{ID: id}
 	for _, s := range all {
 		w.Merge(merged, s)
@@ -69,7 +71,7 @@ func outcome(t *testing.T, w *wedding.Wedding) string {
 }
 
 // randomStatements returns up to 14 publishes, each with a copy on up to three channels.
-func randomStatements(r *rand.Rand) (all []*wedding.Statement) {
+func randomStatements(r *rand.Rand) (all []*facts.Statement) {
 	pick := func(options ...string) string { return options[r.IntN(len(options))] }
 	owners := []map[string]string{nil, {"guestCount": "webhook", "start": "api", "schedule": "api"}}[r.IntN(2)]
 	for i := range 1 + r.IntN(14) {
@@ -94,12 +96,12 @@ func randomStatements(r *rand.Rand) (all []*wedding.Statement) {
 		case 0: // concurrent edits can make a cycle, or remove an item that another follows
 			s.items = map[string]string{}
 			for range 1 + r.IntN(2) {
-				s.items[wedding.ItemPrefix+pick("setup", "cake", "ceremony")] = pick("", `{"title":"Set-up","time":"09:00","participants":["1"]}`,
+				s.items[facts.ItemPrefix+pick("setup", "cake", "ceremony")] = pick("", `{"title":"Set-up","time":"09:00","participants":["1"]}`,
 					`{"title":"Cake","after":"setup","offset":30}`, `{"title":"Cake","after":"cake"}`, `{"title":"Toast","after":"ceremony","offset":60}`)
 			}
 		case 1:
 			s.items = map[string]string{
-				wedding.FactDelay: pick(`{"minutes":0,"date":"2027-03-27"}`, `{"minutes":20,"date":"2027-03-27","shifts":{"cake":20}}`),
+				facts.Delay: pick(`{"minutes":0,"date":"2027-03-27"}`, `{"minutes":20,"date":"2027-03-27","shifts":{"cake":20}}`),
 			}
 		case 2, 3:
 			s.supplier = pick("", "", "1", "2")
@@ -193,7 +195,7 @@ func TestViewAfterAMerge(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var all []*wedding.Statement
+			var all []*facts.Statement
 			for i, s := range c.events {
 				all = append(all, s.statement(10*i+1, i, c.owners))
 			}
@@ -213,7 +215,7 @@ func TestViewAfterAMerge(t *testing.T) {
 
 func TestStoredWeddingIsBounded(t *testing.T) {
 	t.Parallel()
-	w := mergeAll("w", []*wedding.Statement{
+	w := mergeAll("w", []*facts.Statement{
 		update(`"ceremonyTime":"2027-03-20T15:00:00Z","endTime":"2027-03-20T22:00:00Z"`).statement(1, 0, nil),
 	})
 	for i := 1; i <= 150; i++ {
@@ -224,8 +226,8 @@ func TestStoredWeddingIsBounded(t *testing.T) {
 		}.statement(10*i, 1000, nil))
 	}
 	w.Merge(merged, update(`"venue":"Barn"`).statement(2000, 1000, nil))
-	if len(w.Facts) > 103 || len(w.Facts[wedding.FactStart].Claims) > 16 || len(w.History) > 24 {
-		t.Errorf("%d facts, %d starts and %d changes", len(w.Facts), len(w.Facts[wedding.FactStart].Claims), len(w.History))
+	if len(w.Facts) > 103 || len(w.Facts[facts.Start].Claims) > 16 || len(w.History) > 24 {
+		t.Errorf("%d facts, %d starts and %d changes", len(w.Facts), len(w.Facts[facts.Start].Claims), len(w.History))
 	}
 	if w.Location() != "Barn" || w.End().Sub(w.Start().Time) != 7*time.Hour {
 		t.Errorf("the wedding is at %q from %s to %s", w.Location(), w.Start().Text, w.End().Text)
@@ -241,7 +243,7 @@ func FuzzStatementRead(f *testing.F) {
 			return
 		}
 		s := said{kind: kind, payload: strings.ToValidUTF8(payload, "")}.statement(11, 1, nil)
-		w := mergeAll("w", []*wedding.Statement{update(`"ceremonyTime":"2027-03-20T15:00:00Z","endTime":"2027-03-21"`).statement(1, 0, nil), s})
+		w := mergeAll("w", []*facts.Statement{update(`"ceremonyTime":"2027-03-20T15:00:00Z","endTime":"2027-03-21"`).statement(1, 0, nil), s})
 		want, loaded := outcome(t, w), stored(t, w)
 		if loaded.Merge(merged, s); outcome(t, loaded) != want || loaded.Version != w.Version {
 			t.Errorf("saving and repeating changed\n%s\nto\n%s", want, outcome(t, loaded))
@@ -258,7 +260,7 @@ func TestAbsorbKeepsWhatIsOwed(t *testing.T) {
 	own.seq, own.now = other.seq, other.now
 	own.deliver(own.state("timeline.updated", `{"room":"Loft"}`), "system1")
 	own.Absorb(other.Wedding, own.now)
-	if got := own.Corrections(own.Peek(wedding.Address{Integration: "system1"}), nil); len(got) != 1 || got[0].Stamp.Seq != 2 {
+	if got := own.Corrections(own.Peek(tracking.Address{Integration: "system1"}), nil); len(got) != 1 || got[0].Stamp.Seq != 2 {
 		t.Errorf("corrections %+v, want event 2", got)
 	}
 }

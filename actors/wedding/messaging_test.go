@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // night is a stage whose florist is kept up to date, and whose messages wait until the morning.
@@ -19,7 +21,7 @@ type night struct {
 }
 
 type pendingMessage struct {
-	to      wedding.Address
+	to      tracking.Address
 	content event.Content
 }
 
@@ -38,13 +40,13 @@ func newNight(t *testing.T, kinds ...string) *night {
 }
 
 func (n *night) change(fact, value string) {
-	n.publish(wedding.Changes{fact: []byte(`"` + value + `"`)}, nil)
+	n.publish(facts.Changes{fact: []byte(`"` + value + `"`)}, nil)
 }
 
-func (n *night) publish(changes wedding.Changes, err error) {
+func (n *night) publish(changes facts.Changes, err error) {
 	for _, st := range n.apply(changes, err) {
 		for _, m := range n.methods["florist"] {
-			if v := n.Route(n.stage, []wedding.Address{m.Address}, wedding.Owner{"supplierId": "1"}, st, n.now); v.Skip == "" {
+			if v := n.Route(n.stage, []tracking.Address{m.Address}, facts.Owner{"supplierId": "1"}, st, n.now); v.Skip == "" {
 				n.pending = append(n.pending, pendingMessage{m.Address, v.Content})
 			}
 		}
@@ -87,7 +89,7 @@ func (n *night) morning() (sent []string) {
 	return sent
 }
 
-func (n *night) want(state wedding.State, messages ...string) {
+func (n *night) want(state tracking.State, messages ...string) {
 	n.t.Helper()
 	if sent := n.morning(); !slices.Equal(sent, messages) {
 		n.t.Errorf("the messages are %q, want %q", sent, messages)
@@ -99,28 +101,28 @@ func TestMessageWaitsWhileCancelled(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
 	n.change("place", "Barn")
-	n.change("status", wedding.Cancelled)
-	n.want(wedding.Delivered, "email1 change status planned>cancelled")
+	n.change("status", facts.Cancelled)
+	n.want(tracking.Delivered, "email1 change status planned>cancelled")
 	n.answer(florist, false)
 	n.publish(n.EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")}}, nil))
-	n.want(wedding.StateConfirmed)
-	n.change("status", wedding.Planned)
-	n.want(wedding.Delivered, "email1 change place Mill>Barn schedule status cancelled>planned")
+	n.want(tracking.StateConfirmed)
+	n.change("status", facts.Planned)
+	n.want(tracking.Delivered, "email1 change place Mill>Barn schedule status cancelled>planned")
 }
 
 func TestMessageByThePreferredMethod(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "sms", "email")
 	n.change("layout", "Rows")
-	n.want(wedding.StateConfirmed, "sms1 change layout")
+	n.want(tracking.StateConfirmed, "sms1 change layout")
 	n.change("place", "Barn")
-	n.want(wedding.Delivered, "sms1 change place Mill>Barn", "email1 calendar place Mill>Barn layout")
+	n.want(tracking.Delivered, "sms1 change place Mill>Barn", "email1 calendar place Mill>Barn layout")
 
 	n.change("place", "Hall")
 	n.begin(n.pending[0].to, n.pending[0].content)
-	n.report(n.pending[0].content, "sms1", wedding.StepFailed, event.Dead, "timeout")
+	n.report(n.pending[0].content, "sms1", messaging.StepFailed, event.Dead, "timeout")
 	n.pending = nil
-	n.want(wedding.Delivered, "email1 change place Barn>Hall")
+	n.want(tracking.Delivered, "email1 change place Barn>Hall")
 }
 
 func TestMessageIntroducesAPostponedWedding(t *testing.T) {
@@ -129,9 +131,9 @@ func TestMessageIntroducesAPostponedWedding(t *testing.T) {
 	n.remove()
 	n.morning()
 	delete(n.People, florist) // the florist is a newcomer
-	n.apply(wedding.Changes{"start": []byte("null"), "place": []byte("null")}, nil)
+	n.apply(facts.Changes{"start": []byte("null"), "place": []byte("null")}, nil)
 	n.join("florist", "1")
-	n.want(wedding.Delivered, "email1 introduction start")
+	n.want(tracking.Delivered, "email1 introduction start")
 }
 
 func TestMessageWithdrawsTheEntryOfAnothersCeremony(t *testing.T) {
@@ -139,15 +141,15 @@ func TestMessageWithdrawsTheEntryOfAnothersCeremony(t *testing.T) {
 	n := newNight(t, "email")
 	n.join("dj", "2")
 	n.publish(n.EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Day: -1, Participants: only("florist")}}, nil))
-	n.want(wedding.Delivered, "email1 change schedule")
+	n.want(tracking.Delivered, "email1 change schedule")
 	n.publish(n.EditItems(items{"ceremony": {Title: "Ceremony", Participants: only("dj")}}, nil))
-	n.want(wedding.Delivered, "email1 calendar")
+	n.want(tracking.Delivered, "email1 calendar")
 }
 
 // Describe knows the florist's methods.
-func (n *night) Describe(a wedding.Address) (wedding.Method, bool) {
+func (n *night) Describe(a tracking.Address) (tracking.Method, bool) {
 	kind := strings.TrimSuffix(a.Integration, "1")
-	return wedding.Method{Address: a, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address}, true
+	return tracking.Method{Address: a, Kind: kind, AddressKind: contract.ReachByKind(kind).Address}, true
 }
 
 func TestRefusedInvitationIsTriedAgain(t *testing.T) {
@@ -160,8 +162,8 @@ func TestRefusedInvitationIsTriedAgain(t *testing.T) {
 		if l := n.begin(n.pending[0].to, n.pending[0].content); !l.Summary.Invite || !l.Summary.Confirmed {
 			t.Errorf("the mail has %+v, want an invitation that asks nothing", l.Summary)
 		}
-		n.report(n.pending[0].content, "email1", wedding.StepRefused, "", "")
-		n.report(n.pending[0].content, "email1", wedding.StepFailed, event.Dead, "smtp_552")
+		n.report(n.pending[0].content, "email1", messaging.StepRefused, "", "")
+		n.report(n.pending[0].content, "email1", messaging.StepFailed, event.Dead, "smtp_552")
 		n.pending = nil
 		if n.wake(); len(n.pending) > 0 {
 			t.Fatal("the next attempt does not wait")
@@ -179,19 +181,19 @@ func (n *night) refuse() {
 	msg := n.pending[0]
 	n.pending = n.pending[1:]
 	n.begin(msg.to, msg.content)
-	n.report(msg.content, msg.to.Integration, wedding.StepRefused, "", "")
-	n.report(msg.content, msg.to.Integration, wedding.StepFailed, event.Dead, "smtp_552")
+	n.report(msg.content, msg.to.Integration, messaging.StepRefused, "", "")
+	n.report(msg.content, msg.to.Integration, messaging.StepFailed, event.Dead, "smtp_552")
 }
 
 func TestRefusedInvitationIsTriedAgainAfterACrash(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email", "sms")
-	n.change("status", wedding.Cancelled)
+	n.change("status", facts.Cancelled)
 	n.Doubt()
 	n.refuse()
-	n.want(wedding.Delivered, "sms1 change status")
+	n.want(tracking.Delivered, "sms1 change status")
 	n.now = n.now.Add(time.Hour)
-	n.want(wedding.Delivered, "email1 change status")
+	n.want(tracking.Delivered, "email1 change status")
 }
 
 func TestRestartRepeatsNothingForAMessageThatWasPassed(t *testing.T) {
@@ -202,7 +204,7 @@ func TestRestartRepeatsNothingForAMessageThatWasPassed(t *testing.T) {
 	n.write(n.pending[1].to, n.pending[1].content)
 	n.pending = n.pending[:1]
 	n.Doubt()
-	n.want(wedding.Delivered)
+	n.want(tracking.Delivered)
 }
 
 func TestRepeatedNameIsNoReasonForAMessage(t *testing.T) {
@@ -212,9 +214,9 @@ func TestRepeatedNameIsNoReasonForAMessage(t *testing.T) {
 	n.change("start", "2027-07-03T15:00:00+02:00") // its event repeats the name
 	n.change("place", "Barn")
 	n.write(n.pending[1].to, n.pending[1].content)
-	delete(n.Peek(n.pending[0].to).Holds, wedding.FactCouple) // as at a corrected address
+	delete(n.Peek(n.pending[0].to).Holds, facts.Couple) // as at a corrected address
 	n.pending = n.pending[:1]
-	n.want(wedding.Delivered)
+	n.want(tracking.Delivered)
 }
 
 func TestTheAnswerStaysAboutAMinorValueThatRecurs(t *testing.T) {
@@ -224,21 +226,21 @@ func TestTheAnswerStaysAboutAMinorValueThatRecurs(t *testing.T) {
 	n.morning()
 	n.stage.change(`{"guestCount":84}`, "")
 	n.change("place", "Barn")
-	n.want(wedding.Delivered, "email1 change place Mill>Barn guestCount 83>84")
+	n.want(tracking.Delivered, "email1 change place Mill>Barn guestCount 83>84")
 	n.stage.change(`{"guestCount":83}`, "")
 	n.answer(florist, false)
 	n.stage.change(`{"guestCount":84}`, "all")
-	n.want(wedding.Delivered, "email1 change guestCount 83>84")
+	n.want(tracking.Delivered, "email1 change guestCount 83>84")
 }
 
 func TestReminderBringsANewMailboxItsInvitation(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "sms")
-	n.publish(wedding.Changes{"guestCount": []byte("80")}, nil)
+	n.publish(facts.Changes{"guestCount": []byte("80")}, nil)
 	n.morning()
-	to := wedding.Address{Integration: "email1"}
-	content := n.Message(wedding.Notice{Kind: wedding.NoticeReminder, Person: florist, To: n.methods["florist"][0].Address}, n.now).Content
-	l := n.Letter([]wedding.Address{to}, content, wedding.Turn{Owner: wedding.Owner{"supplierId": "1"}, Reminder: n.now}, n.now)
+	to := tracking.Address{Integration: "email1"}
+	content := n.Message(messaging.Notice{Kind: messaging.NoticeReminder, Person: florist, To: n.methods["florist"][0].Address}, n.now).Content
+	l := n.Letter([]tracking.Address{to}, content, messaging.PendingMessage{Owner: facts.Owner{"supplierId": "1"}, Reminder: n.now}, n.now)
 	if l.Skip != "" || !l.Summary.Invite {
 		t.Errorf("the reminder is %+v, want an invitation", l)
 	}
@@ -247,13 +249,13 @@ func TestReminderBringsANewMailboxItsInvitation(t *testing.T) {
 func TestYesToACancellationIsAboutNothingElse(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	n.change("status", wedding.Cancelled)
+	n.change("status", facts.Cancelled)
 	n.change("place", "Barn")
 	n.morning()
 	n.answer(florist, false)
 	n.change("place", "Hall")
-	n.change("status", wedding.Planned)
-	n.want(wedding.Delivered, "email1 change place Mill>Hall status cancelled>planned")
+	n.change("status", facts.Planned)
+	n.want(tracking.Delivered, "email1 change place Mill>Hall status cancelled>planned")
 }
 
 func TestAnIntroductionThatWaitsOutlastsManyChanges(t *testing.T) {
@@ -273,15 +275,15 @@ func TestAnIntroductionThatWaitsOutlastsManyChanges(t *testing.T) {
 func TestRestartRepeatsACancellationOnlyIfItIsInDoubt(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	n.change("status", wedding.Cancelled)
+	n.change("status", facts.Cancelled)
 	n.morning()
 	n.change("place", "Barn")
 	n.Doubt()
-	n.want(wedding.Delivered)
+	n.want(tracking.Delivered)
 
-	n.change("status", wedding.Planned)
+	n.change("status", facts.Planned)
 	n.Doubt()
-	n.change("status", wedding.Cancelled)
+	n.change("status", facts.Cancelled)
 	if l := n.write(n.pending[0].to, n.pending[0].content); l.Skip != "" || !l.Summary.Invite {
 		t.Errorf("the message does not withdraw her invitation again: %+v", l)
 	}
@@ -290,17 +292,17 @@ func TestRestartRepeatsACancellationOnlyIfItIsInDoubt(t *testing.T) {
 func TestRestartDoubtsNoValueThatWasOutdatedOnArrival(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	older := n.apply(wedding.Changes{"place": []byte(`"Barn"`)}, nil)[0]
+	older := n.apply(facts.Changes{"place": []byte(`"Barn"`)}, nil)[0]
 	n.change("place", "Hall")
-	n.want(wedding.Delivered, "email1 change place Mill>Hall")
+	n.want(tracking.Delivered, "email1 change place Mill>Hall")
 
 	older.Stamp.Accepted, older.Stamp.Seq = n.now.Add(time.Second).UnixMicro(), 1000
-	older.Facts = []event.Fact{{Name: wedding.FactPlace, Value: "Barn", Stamp: older.Stamp}}
+	older.Facts = []event.Fact{{Name: facts.Place, Value: "Barn", Stamp: older.Stamp}}
 	to := n.methods["florist"][0].Address
-	held := n.Route(n.stage, []wedding.Address{to}, wedding.Owner{"supplierId": "1"}, older, n.now)
+	held := n.Route(n.stage, []tracking.Address{to}, facts.Owner{"supplierId": "1"}, older, n.now)
 	n.pending = append(n.pending, pendingMessage{to, held.Content})
 	n.Doubt()
-	n.want(wedding.Delivered)
+	n.want(tracking.Delivered)
 }
 
 func TestARetryOutlastsTheResponseToItsLostAttempt(t *testing.T) {
@@ -311,22 +313,22 @@ func TestARetryOutlastsTheResponseToItsLostAttempt(t *testing.T) {
 	l := n.begin(msg.to, msg.content)
 	n.Peek(msg.to).Lost(msg.content)
 	n.Peek(msg.to).Expect(msg.content)
-	n.Report(&wedding.Report{Step: wedding.StepDelivered, To: []wedding.Address{msg.to}, Content: msg.content, Said: &l.Said}, n.now)
-	n.wantState("florist", wedding.StatePending)
-	n.want(wedding.Delivered, "sms1 change start place Mill>Barn") // the lost message had restated the start
+	n.Report(&messaging.Report{Step: messaging.StepDelivered, To: []tracking.Address{msg.to}, Content: msg.content, Said: &l.SentValues}, n.now)
+	n.wantState("florist", tracking.StatePending)
+	n.want(tracking.Delivered, "sms1 change start place Mill>Barn") // the lost message had restated the start
 }
 
 func TestRowAgreesWithTheMessageAboutARoomThatHasReturned(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	n.publish(wedding.Changes{"place": []byte(`"Castle"`), "room": []byte(`"Garden"`)}, nil)
+	n.publish(facts.Changes{"place": []byte(`"Castle"`), "room": []byte(`"Garden"`)}, nil)
 	n.morning()
 	n.change("place", "Barn") // this clears the room
 	n.change("room", "Garden")
 	msg := n.pending[0]
-	said := n.begin(msg.to, msg.content).Said
+	said := n.begin(msg.to, msg.content).SentValues
 	said.By = msg.content.Events[0]
-	n.Report(&wedding.Report{Step: wedding.StepDelivered, To: []wedding.Address{msg.to}, Content: msg.content, Said: &said}, n.now)
+	n.Report(&messaging.Report{Step: messaging.StepDelivered, To: []tracking.Address{msg.to}, Content: msg.content, Said: &said}, n.now)
 	n.pending = n.pending[1:]
-	n.want(wedding.Delivered)
+	n.want(tracking.Delivered)
 }

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // quietStage returns a wedding that the florist and the DJ have confirmed. Only the florist has an individual item.
@@ -28,13 +30,13 @@ func quietStage(t *testing.T) *stage {
 
 // draft returns the statements of a change, without merging them. confirm lists participants, or is "all" for a change that
 // does not say.
-func (s *stage) draft(object, confirm string) []*wedding.Statement {
+func (s *stage) draft(object, confirm string) []*facts.Statement {
 	s.t.Helper()
-	var changes wedding.Changes
+	var changes facts.Changes
 	s.must(json.Unmarshal([]byte(object), &changes))
 	announcements, err := s.Announce(changes)
 	s.must(err)
-	var all []*wedding.Statement
+	var all []*facts.Statement
 	for _, a := range announcements {
 		intent := &event.Intent{Wedding: "w", Repeats: a.Repeats, Items: a.Items, Derived: a.Derived}
 		if confirm != "all" {
@@ -43,7 +45,7 @@ func (s *stage) draft(object, confirm string) []*wedding.Statement {
 		}
 		s.seq++
 		s.now = s.now.Add(time.Second)
-		st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+		st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 		st.Read(&event.Event{
 			Seq: s.seq, Channel: "planning", Type: a.Type, Payload: a.Payload,
 			OccurredAt: s.now, AcceptedAt: s.now, Intent: intent,
@@ -62,7 +64,7 @@ func (s *stage) change(object, confirm string) {
 func (s *stage) unconfirmed() string {
 	var ids []string
 	for _, id := range []string{"florist", "dj"} {
-		if s.row(id).State != wedding.StateConfirmed {
+		if s.row(id).State != tracking.StateConfirmed {
 			ids = append(ids, id)
 		}
 	}
@@ -115,12 +117,12 @@ func TestMinorChangesHideNothingInAnyOrder(t *testing.T) {
 				s := quietStage(t)
 				var confirm [3]string
 				confirm[named] = "dj"
-				var all []*wedding.Statement
+				var all []*facts.Statement
 				for i, who := range confirm {
 					all = append(all, s.draft(fmt.Sprintf(format, i), who)...)
 				}
 				for batch := range strings.FieldsSeq(order) {
-					var some []*wedding.Statement
+					var some []*facts.Statement
 					for _, digit := range batch {
 						some = append(some, all[digit-'0'])
 					}
@@ -149,18 +151,18 @@ func TestAnOpenQuestionOutlastsMinorChanges(t *testing.T) {
 	for i := range 10 {
 		s.change(fmt.Sprintf(`{"guestCount":13%d,"item:toast":{"title":"Toast %[1]d","time":"19:00"}}`, i), "")
 	}
-	if row := s.row("dj"); row.State != wedding.Delivered || asked.IsZero() || !row.AskedAt.Equal(asked) {
+	if row := s.row("dj"); row.State != tracking.Delivered || asked.IsZero() || !row.AskedAt.Equal(asked) {
 		t.Errorf("the DJ, who was asked at %v, has the row %+v", asked, row)
 	}
-	if err := s.Answer(dj, outdated, wedding.Answer{At: s.now}); !errors.Is(err, wedding.ErrChanged) {
+	if err := s.Answer(dj, outdated, answers.Answer{At: s.now}); !errors.Is(err, facts.ErrChanged) {
 		t.Errorf("an answer about 80 guests: %v", err)
 	}
-	s.must(s.Answer(dj, version, wedding.Answer{At: s.now}))
+	s.must(s.Answer(dj, version, answers.Answer{At: s.now}))
 	for i := range 100 {
 		s.change(fmt.Sprintf(`{"guestCount":%d}`, 200+i), "")
 	}
-	s.wantState("dj", wedding.StateConfirmed)
-	if kept := len(s.People[dj].Spared[wedding.FactGuestCount].Values); kept > 8 {
+	s.wantState("dj", tracking.StateConfirmed)
+	if kept := len(s.People[dj].Spared[facts.GuestCount].Values); kept > 8 {
 		t.Errorf("the wedding keeps %d values", kept)
 	}
 }

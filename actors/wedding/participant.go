@@ -13,7 +13,7 @@ import (
 
 // involve notes the channel and the booking of a statement. A supplier becomes a participant if the product sends that supplier a
 // built-in update, or if the product or the couple confirms the supplier's booking.
-func (w *Wedding) involve(s *Statement) {
+func (w *Wedding) involve(s *facts.Statement) {
 	if booked := w.bookedBy(s); booked != nil {
 		w.imply(booked, s, true)
 	}
@@ -36,10 +36,10 @@ func (w *Wedding) involve(s *Statement) {
 
 // imply makes an owner a participant, unless the wedding is full. One who has been removed returns only if the product has booked
 // that supplier since.
-func (w *Wedding) imply(owner Owner, s *Statement, booked bool) {
+func (w *Wedding) imply(owner facts.Owner, s *facts.Statement, booked bool) {
 	p := w.team().EntryOf(owner)
 	if p == nil {
-		p = &Participant{ID: w.team().NewParticipantID(owner), Owner: owner}
+		p = &team.Participant{ID: w.team().NewParticipantID(owner), Owner: owner}
 		if !s.Quiet && w.Private == nil {
 			p.Notify = new(true)
 		}
@@ -55,7 +55,7 @@ func (w *Wedding) imply(owner Owner, s *Statement, booked bool) {
 }
 
 // noteChannel adds a statement's channel to those of its owner, if that is a participant.
-func (w *Wedding) noteChannel(owner Owner, s *Statement) {
+func (w *Wedding) noteChannel(owner facts.Owner, s *facts.Statement) {
 	if p := w.team().EntryOf(owner); p != nil && p.Removed.IsZero() {
 		w.keepDefaultChannel(p)
 		p.Channels = w.withChannel(p.Channels, s)
@@ -64,14 +64,14 @@ func (w *Wedding) noteChannel(owner Owner, s *Statement) {
 
 // keepDefaultChannel lists a participant's default channel if a mapping reaches the participant there. Another channel would
 // otherwise replace it.
-func (w *Wedding) keepDefaultChannel(p *Participant) {
+func (w *Wedding) keepDefaultChannel(p *team.Participant) {
 	if p.Explicit && len(p.Channels) == 0 && w.isReachable(p) {
 		p.Channels = p.ChannelsOrDefault()
 	}
 }
 
 // withChannel adds a statement's channel to a list, if there is room.
-func (w *Wedding) withChannel(channels []string, s *Statement) []string {
+func (w *Wedding) withChannel(channels []string, s *facts.Statement) []string {
 	channels = team.AddChannels(channels, s.Channel)
 	if !slices.Contains(channels, s.Channel) {
 		w.NoteSurplus(limitChannels, s.Channel, s)
@@ -82,7 +82,7 @@ func (w *Wedding) withChannel(channels []string, s *Statement) []string {
 // SetParticipant adds or updates a participant. It takes the place of an implied participant with the same owner, and
 // keeps that owner's bookings and, unless p has some, channels. An owner can have several roles, each with its own ID.
 // If another owner had p's ID, that participant is removed.
-func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError {
+func (w *Wedding) SetParticipant(p team.Participant, now time.Time) *event.FieldError {
 	if len(p.Channels) > team.MaxWeddingChannels {
 		return facts.InvalidField("channels", "has %d entries; the maximum is %d", len(p.Channels), team.MaxWeddingChannels)
 	}
@@ -97,7 +97,7 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 		}
 	}
 	if other := own; other == nil || other.ID != p.ID && other.Explicit {
-		if own = (&Participant{Owner: p.Owner}); other != nil {
+		if own = (&team.Participant{Owner: p.Owner}); other != nil {
 			own.Channels = slices.Clone(other.Channels)
 			own.Bookings = slices.Clone(other.Bookings)
 			own.Notify = other.Notify
@@ -132,7 +132,7 @@ func (w *Wedding) RemoveParticipant(id string, now time.Time) bool {
 }
 
 // readmit makes a removed participant active again, and does nothing for an active one.
-func (w *Wedding) readmit(p *Participant) {
+func (w *Wedding) readmit(p *team.Participant) {
 	if p.Removed.IsZero() {
 		return
 	}
@@ -145,10 +145,10 @@ func (w *Wedding) readmit(p *Participant) {
 
 // NoteRemoved keeps track of the people on an earlier roster who have left, and of the roles that they leave vacant. Call it after
 // each change of the participants; see [Wedding.Roster].
-func (w *Wedding) NoteRemoved(_ Directory, earlier []Participant, now time.Time) {
+func (w *Wedding) NoteRemoved(_ Directory, earlier []team.Participant, now time.Time) {
 	for i := range earlier {
 		p := &earlier[i]
-		stays := slices.ContainsFunc(w.Participants, func(role *Participant) bool {
+		stays := slices.ContainsFunc(w.Participants, func(role *team.Participant) bool {
 			return role.ID == p.ID && role.Removed.IsZero() && maps.Equal(role.Owner, p.Owner)
 		})
 		if stays || w.Over(now) {

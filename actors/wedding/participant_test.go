@@ -4,15 +4,15 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 func TestWhoBecomesAParticipant(t *testing.T) {
 	t.Parallel()
-	couple := wedding.Owner{"coupleId": "w"}
+	couple := facts.Owner{"coupleId": "w"}
 	for name, c := range map[string]struct {
 		said   said
-		author wedding.Owner
+		author facts.Owner
 		want   []string
 	}{
 		"an update":                  {said: update(`"guestCount":80`), want: []string{"band"}},
@@ -25,12 +25,12 @@ func TestWhoBecomesAParticipant(t *testing.T) {
 		"a message":                  {said: said{kind: "client.message", payload: `"text":"Are you free?"`}},
 		"a cancelled booking":        {said: said{kind: "booking.cancelled"}},
 		"the couple's update":        {said: update(`"guestCount":80`), author: couple},
-		"a supplier's own booking":   {said: said{kind: "booking.confirmed"}, author: wedding.Owner{"supplierId": "band"}},
+		"a supplier's own booking":   {said: said{kind: "booking.confirmed"}, author: facts.Owner{"supplierId": "band"}},
 	} {
 		st := c.said.onDashboard("band", 1, 1)
 		st.Author = c.author
 		var got []string
-		for _, p := range mergeAll("w", []*wedding.Statement{st}).Active() {
+		for _, p := range mergeAll("w", []*facts.Statement{st}).Active() {
 			got = append(got, p.ID)
 			if p.Notify == nil || !*p.Notify {
 				t.Errorf("%s: %s is not notified", name, p.ID)

@@ -1,12 +1,16 @@
 package wedding
 
-import "github.com/wedsync/wedsync/actors/wedding/facts"
+import (
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+)
 
 // Policy says what the installation wants participants to be told.
 type Policy interface {
 	// Passes reports whether the mappings would send an announcement to a participant at an address, or at any of their
 	// addresses if it is zero.
-	Passes(w *Wedding, p *Participant, to Address, a facts.Announcement) bool
+	Passes(w *Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool
 	// TimeZone returns the time zone for the new weddings of an agency, or of none. It may be empty.
 	TimeZone(agency string) string
 }
@@ -20,13 +24,13 @@ func (w *Wedding) KeepsUpToDate() bool { return w.parts().filter.KeepsUpToDate()
 // boundPolicy is a wedding's Policy as its parts see it. Policy is released and cannot grow, so its further methods are optional.
 type boundPolicy struct{ w *Wedding }
 
-func (b boundPolicy) Passes(p *Participant, to Address, a facts.Announcement) bool {
+func (b boundPolicy) Passes(p *team.Participant, to tracking.Address, a facts.Announcement) bool {
 	return b.w.policy.Passes(b.w, p, to, a)
 }
 
-func (b boundPolicy) Rewrites(p *Participant, to Address, a facts.Announcement, field string) bool {
+func (b boundPolicy) Rewrites(p *team.Participant, to tracking.Address, a facts.Announcement, field string) bool {
 	policy, ok := b.w.policy.(interface {
-		Rewrites(w *Wedding, p *Participant, to Address, a facts.Announcement, field string) bool
+		Rewrites(w *Wedding, p *team.Participant, to tracking.Address, a facts.Announcement, field string) bool
 	})
 	return ok && policy.Rewrites(b.w, p, to, a, field)
 }
@@ -50,7 +54,9 @@ func (w *Wedding) upgrading() bool {
 }
 
 // isReachable reports whether a participant has a contact method on their own channels.
-func (w *Wedding) isReachable(p *Participant) bool {
-	policy, ok := w.policy.(interface{ IsReachable(p *Participant) bool })
+func (w *Wedding) isReachable(p *team.Participant) bool {
+	policy, ok := w.policy.(interface {
+		IsReachable(p *team.Participant) bool
+	})
 	return ok && policy.IsReachable(p)
 }

@@ -9,46 +9,51 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // addressBook reaches every participant by mail, except the one named "lost".
 type addressBook struct{}
 
-func (b addressBook) Methods(_ *wedding.Wedding, p *wedding.Participant) []wedding.Method {
-	if m, ok := b.Describe(wedding.Address{Integration: p.Owner["supplierId"]}); ok {
-		return []wedding.Method{m}
+func (b addressBook) Methods(_ *wedding.Wedding, p *team.Participant) []tracking.Method {
+	if m, ok := b.Describe(tracking.Address{Integration: p.Owner["supplierId"]}); ok {
+		return []tracking.Method{m}
 	}
 	return nil
 }
 
-func (addressBook) Describe(a wedding.Address) (wedding.Method, bool) {
-	return wedding.Method{Address: a, Kind: "email", AddressKind: event.AddressEmail, Name: "Mail"}, a.Integration != "lost"
+func (addressBook) Describe(a tracking.Address) (tracking.Method, bool) {
+	return tracking.Method{Address: a, Kind: "email", AddressKind: event.AddressEmail, Name: "Mail"}, a.Integration != "lost"
 }
 
 // staffed returns a wedding with participants whose names say how far they have come. A name's second part is a role.
 func staffed(t *testing.T, id string, last said, names ...string) *wedding.Wedding {
 	t.Helper()
-	statements := []*wedding.Statement{
+	statements := []*facts.Statement{
 		update(`"coupleName":"Ida & Ben","ceremonyTime":"2027-02-06T15:00:00+01:00"`).statement(1, 1, nil),
 		last.statement(2, 2, nil),
 	}
 	w := mergeAll(id, statements)
 	for _, name := range names {
 		supplier, _, _ := strings.Cut(name, ".")
-		p := wedding.Participant{ID: name, Owner: wedding.Owner{"supplierId": supplier}}
+		p := team.Participant{ID: name, Owner: facts.Owner{"supplierId": supplier}}
 		if err := w.SetParticipant(p, merged); err != nil {
 			t.Fatal(err)
 		}
 		if supplier == "lost" {
 			continue
 		}
-		r := w.Recipient(wedding.Address{Integration: supplier})
+		r := w.Recipient(tracking.Address{Integration: supplier})
 		r.Owner, r.Personal = p.Owner, true
 		if r.Stated(event.Content{Facts: statements[0].Facts}); supplier != "behind" {
 			r.Stated(event.Content{Facts: statements[1].Facts})
 		}
 		if supplier == "yes" || supplier == "no" {
-			if err := w.Answer(p.PersonKey(), w.Version, wedding.Answer{Declined: supplier == "no", At: merged}); err != nil {
+			if err := w.Answer(p.PersonKey(), w.Version, answers.Answer{Declined: supplier == "no", At: merged}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -56,14 +61,14 @@ func staffed(t *testing.T, id string, last said, names ...string) *wedding.Weddi
 	return w
 }
 
-func preflightOf(all ...*wedding.Wedding) *wedding.Preflight {
-	var checked []*wedding.Readiness
+func preflightOf(all ...*wedding.Wedding) *readiness.Preflight {
+	var checked []*readiness.Readiness
 	for _, w := range all {
 		if r := w.Readiness(addressBook{}, func(string) string { return "" }); r != nil {
 			checked = append(checked, r)
 		}
 	}
-	return wedding.NewPreflight(7, checked)
+	return readiness.NewPreflight(7, checked)
 }
 
 func TestPreflightHasConflictsAndProblems(t *testing.T) {
@@ -129,7 +134,7 @@ func TestDoubleBookingOnAnotherDay(t *testing.T) {
 	var found []string
 	for _, r := range preflightOf(first.Wedding, second.Wedding).Weddings {
 		for _, f := range r.Problems {
-			if f.Kind == wedding.FindingDoubleBooked {
+			if f.Kind == readiness.FindingDoubleBooked {
 				found = append(found, f.Row+": "+f.Detail)
 			}
 		}
@@ -144,8 +149,8 @@ func TestPreflightFindsAnItemWithoutAnybody(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, items{"dance": {Title: "First dance", Time: "21:30", Participants: only("dj")}})
 	found := func() bool {
-		return slices.ContainsFunc(s.Readiness(s, func(string) string { return "" }).Problems, func(f wedding.Finding) bool {
-			return f.Kind == wedding.FindingSchedule
+		return slices.ContainsFunc(s.Readiness(s, func(string) string { return "" }).Problems, func(f readiness.Finding) bool {
+			return f.Kind == readiness.FindingSchedule
 		})
 	}
 	before := found()

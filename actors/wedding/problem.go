@@ -32,29 +32,29 @@ var limits = map[string]int{
 	limitRecipients:   tracking.MaxWeddingRecipients,
 }
 
-func (w *Wedding) addProblem(name string, c Claim) {
+func (w *Wedding) addProblem(name string, c facts.Claim) {
 	if old, ok := w.Problems[name]; !ok || c.Stamp.After(old.Stamp) {
 		collect.Put(&w.Problems, name, c)
 	}
 }
 
 // NoteSurplus adds the problem that a statement's item was left out, because the wedding has too many of a kind.
-func (w *Wedding) NoteSurplus(kind, item string, s *Statement) {
+func (w *Wedding) NoteSurplus(kind, item string, s *facts.Statement) {
 	detail := fmt.Sprintf("The limit of %d %s was reached, so %.80q was left out.", limits[kind], kind, item)
-	w.addProblem(kind, Claim{Value: detail, Stamp: s.Stamp, Source: s.Source})
+	w.addProblem(kind, facts.Claim{Value: detail, Stamp: s.Stamp, Source: s.Source})
 }
 
 // problems returns the problems that the planner has not dismissed and no later event has resolved.
-func (w *Wedding) problems() (all []Problem) {
+func (w *Wedding) problems() (all []facts.Problem) {
 	for _, name := range slices.Sorted(maps.Keys(w.Problems)) {
-		c, kind := w.Problems[name], ProblemUnreadable
+		c, kind := w.Problems[name], facts.ProblemUnreadable
 		if limits[name] > 0 {
-			kind = ProblemLimit
+			kind = facts.ProblemLimit
 		} else if name == subjectIdentity {
-			kind = ProblemMixed
+			kind = facts.ProblemMixed
 		}
 		if w.hasProblem(name) {
-			all = append(all, Problem{Fact: name, Detail: c.Value, Source: c.Source, At: c.Stamp.Time(), Kind: kind})
+			all = append(all, facts.Problem{Fact: name, Detail: c.Value, Source: c.Source, At: c.Stamp.Time(), Kind: kind})
 		}
 	}
 	if p, ok := w.unlikelyDate(); ok {
@@ -75,12 +75,12 @@ func (w *Wedding) dismissProblem(name string) (found bool) {
 		switch {
 		case p.Fact != name:
 			continue
-		case p.Kind == ProblemVacancy:
+		case p.Kind == facts.ProblemVacancy:
 			w.dismissVacancy(name)
-		case p.Kind == ProblemDate:
+		case p.Kind == facts.ProblemDate:
 			w.Plausible = w.Start().Format(time.DateOnly)
 		default: // the stamp stays, so that a repeated event does not bring the problem back
-			w.Problems[name] = Claim{Stamp: w.Problems[name].Stamp}
+			w.Problems[name] = facts.Claim{Stamp: w.Problems[name].Stamp}
 		}
 		found = true
 	}
@@ -88,11 +88,11 @@ func (w *Wedding) dismissProblem(name string) (found bool) {
 }
 
 // unlikelyDate returns the problem of a start that was in the past or far ahead when it was first stated.
-func (w *Wedding) unlikelyDate() (Problem, bool) {
+func (w *Wedding) unlikelyDate() (facts.Problem, bool) {
 	start := w.Start()
 	run, _ := w.facts().SplitClaims(w.facts().StartFact())
-	if start.IsZero() || start.Format(time.DateOnly) == w.Plausible || run[len(run)-1].Source == ImportSource {
-		return Problem{}, false
+	if start.IsZero() || start.Format(time.DateOnly) == w.Plausible || run[len(run)-1].Source == facts.ImportSource {
+		return facts.Problem{}, false
 	}
 	first, detail := run[len(run)-1], ""
 	switch stated := time.UnixMicro(first.Stamp.Accepted); {
@@ -101,8 +101,8 @@ func (w *Wedding) unlikelyDate() (Problem, bool) {
 	case start.After(stated.AddDate(facts.MaxYearsAhead, 0, 0)):
 		detail = fmt.Sprintf("is more than %d years ahead", facts.MaxYearsAhead)
 	}
-	return Problem{
-		Fact: FactStart, Detail: "The date " + start.Format(time.DateOnly) + " " + detail + ".",
-		Source: first.Source, At: first.Stamp.Time(), Kind: ProblemDate,
+	return facts.Problem{
+		Fact: facts.Start, Detail: "The date " + start.Format(time.DateOnly) + " " + detail + ".",
+		Source: first.Source, At: first.Stamp.Time(), Kind: facts.ProblemDate,
 	}, detail != ""
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func startsAt(start string) said { return update(`"ceremonyTime":"` + start + `"`) }
@@ -34,11 +36,11 @@ func TestUnlikelyDates(t *testing.T) {
 		`"venue":"Orangery"`:                         "",
 	} {
 		first := update(payload).statement(1, 1, nil)
-		w := mergeAll("w", []*wedding.Statement{first})
+		w := mergeAll("w", []*facts.Statement{first})
 		if got := problemsOf(w); got != want {
 			t.Errorf("%s: got %q, want %q", payload, got, want)
 		}
-		if dismissed := w.DismissConflict(wedding.FactStart); dismissed != (want != "") || problemsOf(w) != "" {
+		if dismissed := w.DismissConflict(facts.Start); dismissed != (want != "") || problemsOf(w) != "" {
 			t.Errorf("%s: dismissing gave %t, and left %q", payload, dismissed, problemsOf(w))
 		}
 		if w.Merge(merged, startsAt("2019-05-04").statement(20, 2, nil)); problemsOf(w) != flagged {
@@ -53,7 +55,7 @@ func TestUnlikelyDates(t *testing.T) {
 func TestExpiryCountsFromTheLaterOfDateAndChange(t *testing.T) {
 	t.Parallel()
 	for start, from := range map[string]time.Time{"2021-07-03": merged, "2028-07-01": time.Date(2028, 7, 1, 0, 0, 0, 0, time.UTC)} {
-		e := mergeAll("w", []*wedding.Statement{startsAt(start).statement(1, 1, nil)}).Entry()
+		e := mergeAll("w", []*facts.Statement{startsAt(start).statement(1, 1, nil)}).Entry()
 		if end := from.Add(wedding.KeptFor); e.Expired(end) || !e.Expired(end.AddDate(0, 0, 1)) {
 			t.Errorf("the wedding on %s does not expire after %s", start, end)
 		}
@@ -61,9 +63,9 @@ func TestExpiryCountsFromTheLaterOfDateAndChange(t *testing.T) {
 }
 
 // onDashboard returns a statement on a supplier's channel.
-func (s said) onDashboard(supplier string, seq, minute int) *wedding.Statement {
+func (s said) onDashboard(supplier string, seq, minute int) *facts.Statement {
 	st := s.statement(seq, minute, nil)
-	st.Channel, st.ChannelOwner = "supplier:dashboard:"+supplier, wedding.Owner{wedding.SupplierVar: supplier}
+	st.Channel, st.ChannelOwner = "supplier:dashboard:"+supplier, facts.Owner{facts.SupplierVar: supplier}
 	return st
 }
 
@@ -83,7 +85,7 @@ func TestSurplusIsAProblem(t *testing.T) {
 			w.Merge(merged, st)
 		}},
 		"recipients": {200, func(w *wedding.Wedding, name string, i int) {
-			w.Track(wedding.Address{Integration: name}, update("").statement(i, 1, nil))
+			w.Track(tracking.Address{Integration: name}, update("").statement(i, 1, nil))
 		}},
 	} {
 		w := &wedding.Wedding{ID: "w"}

@@ -13,7 +13,7 @@ import (
 // Screen turns the changes that an event's sender may not make into a proposal, on a channel that only the planner can
 // read. s is the event's statement. If the event has nothing else to say, it becomes the proposal. Otherwise its payload
 // gets the wedding's values instead, and Screen returns the proposal as a further event to publish.
-func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
+func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 	s = w.Interpret(s)
 	w.spareProposals(ev, s)
 	refused, allowed := w.editor().SplitByOwnership(s)
@@ -42,13 +42,13 @@ func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
 			collect.Put(&intent.Repeats, name, w.facts().ClaimOf(name).Stamp)
 		}
 	}
-	ev.Undated = ev.Undated || isRefused(FactStart) && current[FactStart] == ""
+	ev.Undated = ev.Undated || isRefused(facts.Start) && current[facts.Start] == ""
 	ev.Payload, _ = event.Encode(payload) // every value is valid JSON
 	return &proposal
 }
 
 // spareProposals marks the values with which an event only agrees, if they would otherwise replace another sender's proposal.
-func (w *Wedding) spareProposals(ev *event.Event, s *Statement) {
+func (w *Wedding) spareProposals(ev *event.Event, s *facts.Statement) {
 	for _, f := range s.Facts {
 		proposedByOther := w.facts().Proposed(f.Name) && w.Facts[f.Name].Dissent.Source != s.Source
 		if proposedByOther && facts.Disputes(s, f) && facts.Same(f.Name, f.Value, w.facts().Values()[f.Name]) {
@@ -60,13 +60,13 @@ func (w *Wedding) spareProposals(ev *event.Event, s *Statement) {
 }
 
 // Proposes returns the facts whose new values a statement's sender can only propose.
-func (w *Wedding) Proposes(s *Statement) []string {
+func (w *Wedding) Proposes(s *facts.Statement) []string {
 	refused, _ := w.editor().SplitByOwnership(w.Interpret(s))
 	return slices.Sorted(maps.Keys(refused))
 }
 
 // proposal returns a copy of an event that only proposes values.
-func (w *Wedding) proposal(ev event.Event, s *Statement, values map[string]string) event.Event {
+func (w *Wedding) proposal(ev event.Event, s *facts.Statement, values map[string]string) event.Event {
 	intent := ev.OwnIntent()
 	intent.Wedding, intent.Proposes = s.Named()[0].String(), values
 	if w.V != 0 { // the new channel does not name it

@@ -4,20 +4,22 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestAMergeKeepsTheRevocationsOfBothStoredWeddings(t *testing.T) {
 	t.Parallel()
 	for answered := range 2 {
 		records := []*night{newNight(t, "email"), newNight(t, "email")}
-		right := wedding.Address{Integration: "email1", To: "fern@flowers.test"}
+		right := tracking.Address{Integration: "email1", To: "fern@flowers.test"}
 		valid := map[string]bool{}
 		for i, typo := range []string{"fren@flowers.test", "fern@flower.test"} {
 			n := records[i]
 			n.Secrets = []string{typo}
 			valid[n.TokenAt(florist, typo)] = false
-			if err := n.Readdress("florist", wedding.Address{Integration: "email1", To: typo}, right, n.now); err != nil {
+			if err := n.Readdress("florist", tracking.Address{Integration: "email1", To: typo}, right, n.now); err != nil {
 				t.Fatal(err)
 			}
 			valid[n.TokenAt(florist, right.To)] = true
@@ -49,15 +51,15 @@ func TestAChangeThatReachesANewAddressFirstRevokesTheOldLinks(t *testing.T) {
 func TestHeldEventCountsAtANewAddress(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	n.change("status", wedding.Cancelled)
+	n.change("status", facts.Cancelled)
 	mailbox := &n.methods["florist"][0].Address
 	mailbox.To = "new@example.org"
-	m := wedding.Report{Step: wedding.StepBegin, To: []wedding.Address{*mailbox}, Content: n.pending[0].content}
-	m.Turn = &wedding.Turn{Owner: wedding.Owner{"supplierId": "1"}}
-	m.Said = &n.Report(&m, n.now).Letter.Said
-	m.Step = wedding.StepDelivered
+	m := messaging.Report{Step: messaging.StepBegin, To: []tracking.Address{*mailbox}, Content: n.pending[0].content}
+	m.Turn = &messaging.PendingMessage{Owner: facts.Owner{"supplierId": "1"}}
+	m.Said = &n.Report(&m, n.now).Letter.SentValues
+	m.Step = messaging.StepDelivered
 	n.Report(&m, n.now)
-	n.wantState("florist", wedding.Delivered)
+	n.wantState("florist", tracking.Delivered)
 }
 
 func TestANewMailboxTakesBackWhatOnlyTheWrongOneHasCorrected(t *testing.T) {
@@ -67,24 +69,24 @@ func TestANewMailboxTakesBackWhatOnlyTheWrongOneHasCorrected(t *testing.T) {
 	n.morning()
 	sms, mailbox := &n.methods["florist"][0], &n.methods["florist"][1]
 	sms.Preferred, mailbox.Preferred = false, true
-	n.publish(wedding.Changes{"place": []byte("null")}, nil)
-	n.want(wedding.Delivered, "email1 change place Barn>")
+	n.publish(facts.Changes{"place": []byte("null")}, nil)
+	n.want(tracking.Delivered, "email1 change place Barn>")
 
 	wrong := mailbox.Address
 	mailbox.Integration = "email2"
-	n.Follow(wedding.Owner{"supplierId": "1"}, wrong, *mailbox, n.now)
-	n.want(wedding.Delivered, "email2 introduction start place")
+	n.Follow(facts.Owner{"supplierId": "1"}, wrong, *mailbox, n.now)
+	n.want(tracking.Delivered, "email2 introduction start place")
 }
 
 func TestAnEventThatIsRoutedAgainKeepsItsMessageAtACorrectedAddress(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	route := func(st *wedding.Statement) string {
-		return n.Route(n.stage, []wedding.Address{n.methods["florist"][0].Address}, wedding.Owner{"supplierId": "1"}, st, n.now).Skip
+	route := func(st *facts.Statement) string {
+		return n.Route(n.stage, []tracking.Address{n.methods["florist"][0].Address}, facts.Owner{"supplierId": "1"}, st, n.now).Skip
 	}
-	held := n.apply(wedding.Changes{"place": []byte(`"Barn"`)}, nil)[0]
+	held := n.apply(facts.Changes{"place": []byte(`"Barn"`)}, nil)[0]
 	route(held)
-	unrouted := n.apply(wedding.Changes{"place": []byte(`"Hall"`)}, nil)[0]
+	unrouted := n.apply(facts.Changes{"place": []byte(`"Hall"`)}, nil)[0]
 	n.methods["florist"][0].To = "new@blooms.test"
 	n.remove()
 	if again, first := route(held), route(unrouted); again != "" || first != event.ReasonUnaffected {
@@ -94,14 +96,14 @@ func TestAnEventThatIsRoutedAgainKeepsItsMessageAtACorrectedAddress(t *testing.T
 
 func TestReaddressForgetsTheWrongAddress(t *testing.T) {
 	t.Parallel()
-	w, address := staffed(t, "a", update(""), "silent", "other"), wedding.Address{Integration: "silent"}
-	for _, wrong := range []wedding.Address{address, {Integration: "other"}} {
+	w, address := staffed(t, "a", update(""), "silent", "other"), tracking.Address{Integration: "silent"}
+	for _, wrong := range []tracking.Address{address, {Integration: "other"}} {
 		if err := w.Readdress("silent", wrong, address, merged); err != nil {
 			t.Fatal(err)
 		}
 	}
 	rows := w.Rows(addressBook{})
-	if rows[0].State != wedding.NotNotified || rows[1].State != wedding.Delivered || len(w.Notices) != 1 || w.Notices[0].To != address {
+	if rows[0].State != tracking.NotNotified || rows[1].State != tracking.Delivered || len(w.Notices) != 1 || w.Notices[0].To != address {
 		t.Errorf("%+v %+v", rows, w.Notices)
 	}
 }

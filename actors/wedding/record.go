@@ -9,27 +9,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wedding/recordsync"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// The reasons why a system's record lacks a fact; see [Row].
-const (
-	ReasonNotLinked = record.ReasonNotLinked
-	ReasonNoField   = record.ReasonNoField
-	ReasonOwnHours  = record.ReasonOwnHours
-	ReasonOtherDay  = record.ReasonOtherDay
-	ReasonEdited    = record.ReasonEdited
-	ReasonReleased  = record.ReasonReleased
-	ReasonRefused   = record.ReasonRefused
-)
-
 // RecordKey returns the key of the wedding's records in other systems. It never changes.
-func (w *Wedding) RecordKey() string { return cmp.Or(w.KeptKey, PublicID(w.ID)) }
+func (w *Wedding) RecordKey() string { return cmp.Or(w.KeptKey, facts.PublicID(w.ID)) }
 
 // RecordKey returns the result of [Wedding.RecordKey].
-func (e *Entry) RecordKey() string { return cmp.Or(e.KeptKey, PublicID(e.ID)) }
+func (e *Entry) RecordKey() string { return cmp.Or(e.KeptKey, facts.PublicID(e.ID)) }
 
 // ChooseRecordKey gives a new wedding another record key than its ID, if that is taken. It prefers the ID's explicit form, which still
 // leads to the wedding if a system's webhook returns it.
@@ -46,7 +34,7 @@ func (w *Wedding) ChooseRecordKey(taken func(key string) bool) {
 }
 
 // System returns the rules for the wedding's record at an address.
-func (w *Wedding) System(a Address) recordsync.System {
+func (w *Wedding) System(a tracking.Address) recordsync.System {
 	return recordsync.System{Recipient: w.Peek(a), Snapshot: w.snapshot()}
 }
 
@@ -63,19 +51,19 @@ func (w *Wedding) absorbRecords(other *Wedding) {
 			continue
 		}
 		collect.Put(&w.Records, integration, id)
-		tracking.ForgetValues(w.Peek(Address{Integration: integration}))
+		tracking.ForgetValues(w.Peek(tracking.Address{Integration: integration}))
 	}
 }
 
 // ScreenWebhook finds the changes in a webhook from a system that keeps a record of the wedding.
 func (w *Wedding) ScreenWebhook(integration string, hook recordsync.Webhook, now time.Time) recordsync.Screening {
 	defer w.noteConflicts(w.recordConflicts())
-	return w.System(Address{Integration: integration}).Screen(hook, now)
+	return w.System(tracking.Address{Integration: integration}).Screen(hook, now)
 }
 
 // ReadRecords requests the reads of records that webhooks are waiting for. It returns when it must be called again, or zero.
 func (w *Wedding) ReadRecords(dir Directory, now time.Time) (next time.Time) {
-	if !slices.ContainsFunc(w.Recipients, func(r *Recipient) bool { return len(r.Record.Webhooks) > 0 }) {
+	if !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return len(r.Record.Webhooks) > 0 }) {
 		return next
 	}
 	defer w.noteConflicts(w.recordConflicts())
@@ -84,7 +72,7 @@ func (w *Wedding) ReadRecords(dir Directory, now time.Time) (next time.Time) {
 
 // recordConflicts identifies the conflicts about the facts that a record's change can propose to the planner.
 func (w *Wedding) recordConflicts() (keys map[string]string) {
-	for _, name := range []string{FactStart, FactGuestCount} {
+	for _, name := range []string{facts.Start, facts.GuestCount} {
 		c, _ := w.conflict(name)
 		collect.Put(&keys, name, facts.ConflictKey(c))
 	}
@@ -92,9 +80,9 @@ func (w *Wedding) recordConflicts() (keys map[string]string) {
 }
 
 // noteProposals notes what a system's record has, after a statement from its webhook has been merged.
-func (w *Wedding) noteProposals(s *Statement) {
+func (w *Wedding) noteProposals(s *facts.Statement) {
 	integration, fromWebhook := strings.CutPrefix(s.Source, event.WebhookSource)
-	if to := (Address{Integration: integration}); fromWebhook && tracking.WasSent(w.Peek(to)) {
+	if to := (tracking.Address{Integration: integration}); fromWebhook && tracking.WasSent(w.Peek(to)) {
 		w.System(to).NoteProposals(s.Stamp)
 	}
 }

@@ -7,6 +7,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/wedding/brief"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 )
 
 // RestoreSource is the fact and the source of the problem that a wedding has while it awaits review after a restore.
@@ -50,7 +53,7 @@ func (w *Wedding) Recover(gaps Gaps) {
 				w.Sequences[w.Version] = w.Sequence
 			}
 		}
-		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Kind == NoticeReminder }) // the review schedules them again
+		w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeReminder }) // the review schedules them again
 		w.Doubt()
 		r.Reviewed, r.Changed = false, false
 		w.awaitReview(gap)
@@ -105,8 +108,8 @@ func (r *Recovery) restored() time.Time {
 func (r *Recovery) Holds(at time.Time) bool { return at.Before(r.restored()) }
 
 // noteChange resumes the updates if a change is new. A load does not count, because its removals may still await approval.
-func (r *Recovery) noteChange(causes []*Statement) {
-	isNews := func(s *Statement) bool { return !s.Silent && !r.Holds(time.UnixMicro(s.Stamp.Accepted)) }
+func (r *Recovery) noteChange(causes []*facts.Statement) {
+	isNews := func(s *facts.Statement) bool { return !s.Silent && !r.Holds(time.UnixMicro(s.Stamp.Accepted)) }
 	if r.Gap != nil && slices.ContainsFunc(causes, isNews) {
 		r.Changed = true
 	}
@@ -157,19 +160,19 @@ func (g Gap) detail() string {
 }
 
 // problems returns the problem of a wedding that awaits review, or nil.
-func (r *Recovery) problems() []Problem {
+func (r *Recovery) problems() []facts.Problem {
 	if r.Gap == nil {
 		return nil
 	}
-	return []Problem{
-		{Fact: RestoreSource, Source: RestoreSource, Detail: r.Gap.detail() + " " + reviewRemedy, At: r.Gap.To, Kind: ProblemUnreviewed},
+	return []facts.Problem{
+		{Fact: RestoreSource, Source: RestoreSource, Detail: r.Gap.detail() + " " + reviewRemedy, At: r.Gap.To, Kind: facts.ProblemUnreviewed},
 	}
 }
 
 // findings returns the finding for a wedding that awaits review. The result is never nil.
-func (r *Recovery) findings() []Finding {
+func (r *Recovery) findings() []readiness.Finding {
 	if r.Gap == nil {
-		return []Finding{}
+		return []readiness.Finding{}
 	}
-	return []Finding{{Kind: FindingUnreviewed, Subject: "backup", Detail: r.Gap.detail(), Remedy: reviewRemedy}}
+	return []readiness.Finding{{Kind: readiness.FindingUnreviewed, Subject: "backup", Detail: r.Gap.detail(), Remedy: reviewRemedy}}
 }

@@ -7,6 +7,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // backUp returns a function that restores the current wedding, and adds the gap to the given ones.
@@ -30,7 +34,7 @@ func (s *stage) flagged() bool {
 	s.t.Helper()
 	v, r := s.View(nil), s.Readiness(s, func(string) string { return "" })
 	inView := len(v.Problems) > 0 && v.Problems[0].Fact == wedding.RestoreSource
-	inPreflight := r != nil && len(r.Problems) > 0 && r.Problems[0].Kind == wedding.FindingUnreviewed
+	inPreflight := r != nil && len(r.Problems) > 0 && r.Problems[0].Kind == readiness.FindingUnreviewed
 	if inView != inPreflight || inView != (v.Unreviewed != nil) {
 		s.t.Errorf("the view %+v and the preflight %+v disagree", v, r)
 	}
@@ -49,11 +53,11 @@ func TestRemindersWaitForAReview(t *testing.T) {
 	if row := s.row("florist"); !s.flagged() || !row.NextReminder.IsZero() || s.Entry().Settled != 0 {
 		t.Errorf("after the restore: %+v, %+v", s.Recovery, row)
 	}
-	if v := s.View(wedding.Owner{"supplierId": "1"}); v.Unreviewed != nil || len(v.Problems) > 0 {
+	if v := s.View(facts.Owner{"supplierId": "1"}); v.Unreviewed != nil || len(v.Problems) > 0 {
 		t.Errorf("a supplier sees %+v", v)
 	}
 	s.deliver(s.move(ceremony.Add(time.Hour)), "email1") // a change is no review
-	s.AskAt(florist, wedding.Address{Integration: "email1"}, s.now)
+	s.AskAt(florist, tracking.Address{Integration: "email1"}, s.now)
 	if s.runUntil(ceremony.Add(-week)); s.steps() != "" || !s.flagged() {
 		t.Errorf("before the review, the steps are %q", s.steps())
 	}
@@ -80,8 +84,8 @@ func TestRestoreReusesNoVersionAndNoSequence(t *testing.T) {
 		if s.Version <= lost || s.Sequence <= lostSequence {
 			t.Errorf("round %d: version %d and sequence %d follow %d and %d", round, s.Version, s.Sequence, lost, lostSequence)
 		}
-		answer := wedding.Answer{Via: "whatsapp", At: s.now}
-		if err := s.Answer(florist, lost, answer); !errors.Is(err, wedding.ErrChanged) {
+		answer := answers.Answer{Via: "whatsapp", At: s.now}
+		if err := s.Answer(florist, lost, answer); !errors.Is(err, facts.ErrChanged) {
 			t.Errorf("round %d: an answer about lost values: %v", round, err)
 		}
 		if _, ok := s.VersionOf(lostSequence); ok {
@@ -105,9 +109,9 @@ func TestWhichWeddingsNeedAReview(t *testing.T) {
 			s.deliver(s.state("wedding.cancelled", `{}`), "email1")
 			s.answer(florist, false)
 		}, true},
-		"without a date":    {func(s *stage) { delete(s.Facts, wedding.FactStart); delete(s.Facts, wedding.FactDate) }, true},
+		"without a date":    {func(s *stage) { delete(s.Facts, facts.Start); delete(s.Facts, facts.Date) }, true},
 		"before the backup": {func(s *stage) { s.now = ceremony.Add(week) }, false},
-		"private":           {func(s *stage) { s.Private = wedding.Owner{"supplierId": "1"} }, false},
+		"private":           {func(s *stage) { s.Private = facts.Owner{"supplierId": "1"} }, false},
 	} {
 		s := confirmedStage(t, week, "email")
 		tc.prepare(s)
@@ -189,7 +193,7 @@ func TestOnlyNewsResumesTheUpdatesBeforeAReview(t *testing.T) {
 		s.backUp()()
 		s.Obey(s)
 		at := s.now.Add(c.accepted)
-		st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+		st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 		st.Read(&event.Event{
 			Seq: s.seq + 1, Channel: "planning", Type: "timeline.updated", Payload: []byte(`{"venue":"Elm Barn"}`),
 			OccurredAt: at, AcceptedAt: at, Intent: &event.Intent{Silent: c.silent},

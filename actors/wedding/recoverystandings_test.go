@@ -4,17 +4,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestARestoredWeddingReportsOnlyNewAnswers(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, 3*week, "email")
-	wantReport := func(when string, want wedding.State) {
+	wantReport := func(when string, want tracking.State) {
 		t.Helper()
 		s.Notices = nil
 		s.ReportStandings(s, s.now)
-		var got wedding.State
+		var got tracking.State
 		for _, n := range s.Notices {
 			got += n.Standing.State
 		}
@@ -24,7 +24,7 @@ func TestARestoredWeddingReportsOnlyNewAnswers(t *testing.T) {
 	}
 	s.deliver(s.move(ceremony), "email1")
 	s.answer(florist, false)
-	wantReport("before the backup", wedding.StateConfirmed)
+	wantReport("before the backup", tracking.StateConfirmed)
 	restore := s.backUp()
 
 	restore()
@@ -35,5 +35,5 @@ func TestARestoredWeddingReportsOnlyNewAnswers(t *testing.T) {
 	restore()
 	s.now = s.now.Add(time.Minute)
 	s.answer(florist, true)
-	wantReport("after a new answer", wedding.Declined)
+	wantReport("after a new answer", tracking.Declined)
 }

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestMessageAfterARemoval(t *testing.T) {
@@ -16,14 +18,14 @@ func TestMessageAfterARemoval(t *testing.T) {
 	n := newNight(t, "email")
 	n.remove()
 	n.join("florist", "1")
-	n.want(wedding.StateConfirmed)
+	n.want(tracking.StateConfirmed)
 	n.change("place", "Barn")
 	n.remove()
 	if sent := n.morning(); !slices.Equal(sent, []string{"email1 removal"}) {
 		t.Errorf("the messages are %q, want only the removal", sent)
 	}
 	n.join("florist", "1")
-	n.want(wedding.Delivered, "email1 introduction start place")
+	n.want(tracking.Delivered, "email1 introduction start place")
 }
 
 func TestPaymentAfterARemovalKeepsItsText(t *testing.T) {
@@ -36,9 +38,9 @@ func TestPaymentAfterARemovalKeepsItsText(t *testing.T) {
 	if l := n.begin(n.methods["florist"][0].Address, payment); l != nil {
 		t.Errorf("the payment becomes %+v, want the event as it is", l)
 	}
-	n.report(payment, "email1", wedding.StepDelivered, "", "")
+	n.report(payment, "email1", messaging.StepDelivered, "", "")
 	n.join("florist", "1")
-	n.want(wedding.Delivered, "email1 introduction start place")
+	n.want(tracking.Delivered, "email1 introduction start place")
 }
 
 func TestMessageSaysWhenAPersonWasRemoved(t *testing.T) {
@@ -54,7 +56,7 @@ func TestMessageSaysWhenAPersonWasRemoved(t *testing.T) {
 func TestRemovalIsASystemsLastEvent(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	n.join("florist", "1", wedding.KindSystem)
+	n.join("florist", "1", tracking.KindSystem)
 	first, second := n.move(ceremony), n.move(ceremony.Add(time.Hour))
 	n.route(first, "system1")
 	n.route(second, "system1")
@@ -80,8 +82,8 @@ func TestHeldEventDoesNotCallAPersonBackAtANewAddress(t *testing.T) {
 	n.now = n.now.Add(time.Second)
 	n.remove()
 	n.morning()
-	to := []wedding.Address{{Integration: "email1", To: "new@example.org"}}
-	if l := n.Letter(to, held, wedding.Turn{Owner: wedding.Owner{"supplierId": "1"}}, n.now); l == nil || l.Skip == "" {
+	to := []tracking.Address{{Integration: "email1", To: "new@example.org"}}
+	if l := n.Letter(to, held, messaging.PendingMessage{Owner: facts.Owner{"supplierId": "1"}}, n.now); l == nil || l.Skip == "" {
 		t.Errorf("the message is %+v, want it skipped", l)
 	}
 }
@@ -89,7 +91,7 @@ func TestHeldEventDoesNotCallAPersonBackAtANewAddress(t *testing.T) {
 func TestRefusedRemovalIsTriedAgainAfterACancellation(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email", "sms")
-	n.change("status", wedding.Cancelled)
+	n.change("status", facts.Cancelled)
 	n.refuse()
 	n.morning()
 	n.remove()
@@ -103,7 +105,7 @@ func TestRefusedRemovalIsTriedAgainAfterACancellation(t *testing.T) {
 func TestASupplierWhoReturnsDoesNotMissFormerItems(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	n.publish(wedding.Changes{"item:arch": []byte(`{"title":"Arch","time":"11:00","participants":["florist"]}`)}, nil)
+	n.publish(facts.Changes{"item:arch": []byte(`{"title":"Arch","time":"11:00","participants":["florist"]}`)}, nil)
 	n.morning()
 	n.answer(florist, false)
 	n.remove()
@@ -114,17 +116,17 @@ func TestASupplierWhoReturnsDoesNotMissFormerItems(t *testing.T) {
 	if sent := n.morning(); len(sent) != 1 || !strings.Contains(sent[0], "introduction") {
 		t.Errorf("the messages are %q, want one introduction", sent)
 	}
-	n.wantState("decor", wedding.Delivered)
+	n.wantState("decor", tracking.Delivered)
 }
 
 func TestARemovalInDoubtOutdatesOnlyAnEarlierAnswer(t *testing.T) {
 	t.Parallel()
-	for _, want := range []wedding.State{wedding.Delivered, wedding.StateConfirmed} {
+	for _, want := range []tracking.State{tracking.Delivered, tracking.StateConfirmed} {
 		n := newNight(t, "email")
 		n.remove()
 		n.Doubt()
 		n.join("florist", "1")
-		if want == wedding.StateConfirmed {
+		if want == tracking.StateConfirmed {
 			n.answer(florist, false)
 		}
 		n.want(want, "email1 introduction start place")
@@ -139,18 +141,18 @@ func TestARemovalEndsAToken(t *testing.T) {
 		t.Fatalf("got %q, %d, %v", key, version, err)
 	}
 	s.RemoveParticipant("florist", s.now)
-	if _, _, err := s.Verify(token); !errors.Is(err, wedding.ErrNotFound) {
-		t.Errorf("after the removal: got %v, want %v", err, wedding.ErrNotFound)
+	if _, _, err := s.Verify(token); !errors.Is(err, facts.ErrNotFound) {
+		t.Errorf("after the removal: got %v, want %v", err, facts.ErrNotFound)
 	}
 }
 
 func TestRemovedSupplierStaysRemoved(t *testing.T) {
 	t.Parallel()
 	const details, removedAt = `"ceremonyTime":"2027-05-08T15:00:00+02:00","venue":"Orangery"`, 30
-	band := wedding.Owner{wedding.SupplierVar: "band"}
+	band := facts.Owner{facts.SupplierVar: "band"}
 	for name, c := range map[string]struct {
 		said   said
-		author wedding.Owner
+		author facts.Owner
 		minute int
 		back   bool
 	}{
@@ -160,13 +162,13 @@ func TestRemovedSupplierStaysRemoved(t *testing.T) {
 		"invoice":              {said: said{kind: "invoice.paid", payload: details}, minute: 40},
 		"update with no facts": {said: update(`"notes":"Please return the key"`), minute: 40},
 		"delayed update":       {said: update(details), minute: 20},
-		"the couple's update":  {said: update(details), author: wedding.Owner{"coupleId": "w"}, minute: 40},
+		"the couple's update":  {said: update(details), author: facts.Owner{"coupleId": "w"}, minute: 40},
 		"new update":           {said: update(details), minute: 40},
 		"delayed booking":      {said: said{kind: "booking.confirmed"}, minute: 20},
-		"the couple's booking": {said: said{kind: "booking.confirmed"}, author: wedding.Owner{"coupleId": "w"}, minute: 40},
+		"the couple's booking": {said: said{kind: "booking.confirmed"}, author: facts.Owner{"coupleId": "w"}, minute: 40},
 		"new booking":          {said: said{kind: "booking.confirmed"}, minute: 40, back: true},
 	} {
-		w := mergeAll("w", []*wedding.Statement{update(details).onDashboard("band", 1, 1)})
+		w := mergeAll("w", []*facts.Statement{update(details).onDashboard("band", 1, 1)})
 		removed := w.RemoveParticipant("band", merged.Add(removedAt*time.Minute))
 		st := c.said.onDashboard("band", 20, c.minute)
 		st.Author = c.author

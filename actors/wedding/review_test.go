@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
 )
 
 func TestTheReviewHasEachSuppliersChanges(t *testing.T) {
@@ -37,7 +37,7 @@ func TestTheReviewHasEachSuppliersChanges(t *testing.T) {
 	}
 }
 
-func describeReview(row wedding.ReviewRow) string {
+func describeReview(row editing.ReviewRow) string {
 	var text strings.Builder
 	for _, call := range row.CallTimes {
 		text.WriteString(call[11:16] + " ")

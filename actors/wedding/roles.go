@@ -5,8 +5,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // Refresh gives the participants without a role of their own the current role of their contact, and updates their items. From its
@@ -32,17 +34,17 @@ func (w *Wedding) noteJoined() {
 // resolveRoles takes the hash first, so that it is outdated if a contact changes meanwhile.
 func (w *Wedding) resolveRoles() {
 	if contacts, ok := w.policy.(team.Contacts); ok {
-		w.ContactRoles = team.HashRoles(contacts, collect.Map(w.Active(), (*Participant).PersonKey))
+		w.ContactRoles = team.HashRoles(contacts, collect.Map(w.Active(), (*team.Participant).PersonKey))
 		w.team().ResolveRoles(contacts)
 	}
 }
 
 // Audience says whom an item concerns, given the rows of a wedding's table. The item may be a draft's. It returns the participants
 // whom the item names or who have one of its roles, the roles that none of them has, and whether it is for everybody instead.
-func Audience(item Item, rows []Row) (named []Row, unfilled []string, everybody bool) {
-	rows = collect.Filter(rows, func(r Row) bool { return r.Kind == KindParticipant })
-	members := collect.Map(rows, func(r Row) *Participant { return &Participant{ID: r.ID, Role: r.Role} })
+func Audience(item runsheet.Item, rows []messaging.Row) (named []messaging.Row, unfilled []string, everybody bool) {
+	rows = collect.Filter(rows, func(r messaging.Row) bool { return r.Kind == tracking.KindParticipant })
+	members := collect.Map(rows, func(r messaging.Row) *team.Participant { return &team.Participant{ID: r.ID, Role: r.Role} })
 	audience := runsheet.AudienceOf(members, item)
-	named = collect.Filter(rows, func(r Row) bool { return slices.Contains(audience.Participants, r.ID) })
+	named = collect.Filter(rows, func(r messaging.Row) bool { return slices.Contains(audience.Participants, r.ID) })
 	return named, audience.Unfilled, audience.Everybody
 }

@@ -14,9 +14,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
-// CheckList returns an error if a part of a published schedule would be lost or misread.
-func CheckList(list json.RawMessage) *event.FieldError { return runsheet.CheckList(list) }
-
 // CheckParticipants returns an error if a published schedule names a participant that it cannot name. scope is Statement.Scope.
 func (w *Wedding) CheckParticipants(list json.RawMessage, scope string, mayJoin func(id string) bool) *event.FieldError {
 	return runsheet.CheckParticipants(list, w.Participants, scope, mayJoin)
@@ -24,21 +21,21 @@ func (w *Wedding) CheckParticipants(list json.RawMessage, scope string, mayJoin 
 
 // RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed item
 // that has not started. Errors are *event.FieldError.
-func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {
+func (w *Wedding) RunLate(d runsheet.Delay, now time.Time) (facts.Changes, error) {
 	return w.schedule().RunLate(d, now)
 }
 
 // Item returns the definition of an item. The ceremony's has the time of the wedding's start.
-func (w *Wedding) Item(id string) (Item, bool) { return w.schedule().Item(id) }
+func (w *Wedding) Item(id string) (runsheet.Item, bool) { return w.schedule().Item(id) }
 
 // EditItems returns the changes that set some items, by ID, and remove those that are nil. A supplier, unlike the product and the
 // couple, may change only its own items. Errors are *event.FieldError; [Wedding.Announce] finds further ones.
-func (w *Wedding) EditItems(edits map[string]*Item, author Owner) (Changes, error) {
+func (w *Wedding) EditItems(edits map[string]*runsheet.Item, author facts.Owner) (facts.Changes, error) {
 	return w.schedule().EditItems(edits, author)
 }
 
 // FixAt gives an item the fixed start that a time such as 2027-06-11T10:00:00+02:00 has at this wedding. Its error is an *event.FieldError.
-func (w *Wedding) FixAt(item *Item, start string) error {
+func (w *Wedding) FixAt(item *runsheet.Item, start string) error {
 	return runsheet.FixAt(w.facts(), item, start)
 }
 
@@ -47,23 +44,23 @@ func (w *Wedding) WholeDay(key string) (lines []event.SheetLine) { return w.sche
 
 // CopyItems returns another wedding's items for this one, whose ceremony begins at the given minutes. They keep their roles and their
 // distance from the ceremony, except on other days. Places and notes are about the other couple, so they are left out.
-func (w *Wedding) CopyItems(other *Wedding, ceremony int, timed bool) (items []Item) {
+func (w *Wedding) CopyItems(other *Wedding, ceremony int, timed bool) (items []runsheet.Item) {
 	return w.schedule().CopyItems(other.schedule(), ceremony, timed)
 }
 
 // RunSheet returns what an owner may see of the schedule. A nil owner sees everything.
-func (w *Wedding) RunSheet(owner Owner) RunSheet {
-	if w.Facts[FactSchedule] == nil {
-		return RunSheet{}
+func (w *Wedding) RunSheet(owner facts.Owner) runsheet.RunSheet {
+	if w.Facts[facts.Schedule] == nil {
+		return runsheet.RunSheet{}
 	}
 	return w.schedule().View(owner, w.exemptions())
 }
 
 // Moved returns the wedding's facts and participants with the start and the time zone from some changes. Items that change
 // together with those must be read against the result. It returns w if the changes have neither, or an invalid one.
-func (w *Wedding) Moved(changes Changes) *Wedding {
+func (w *Wedding) Moved(changes facts.Changes) *Wedding {
 	values, _ := editing.ReadChanges(changes) // Announce reports the error
-	maps.DeleteFunc(values, func(name, _ string) bool { return name != FactStart && name != FactTimeZone })
+	maps.DeleteFunc(values, func(name, _ string) bool { return name != facts.Start && name != facts.TimeZone })
 	if len(values) == 0 {
 		return w
 	}
@@ -74,8 +71,8 @@ func (w *Wedding) Moved(changes Changes) *Wedding {
 func (w *Wedding) hasListConflict() bool {
 	for name := range w.Facts {
 		if facts.IsList(name) {
-			c, ok := w.conflict(FactSchedule)
-			return ok && facts.ConflictKey(c) != w.Facts[FactSchedule].Dismissed
+			c, ok := w.conflict(facts.Schedule)
+			return ok && facts.ConflictKey(c) != w.Facts[facts.Schedule].Dismissed
 		}
 	}
 	return false
@@ -104,7 +101,7 @@ func (w *Wedding) acceptWarning(id string) bool {
 }
 
 // maxAccepted limits the dismissed warnings.
-const maxAccepted = 2 * MaxItems
+const maxAccepted = 2 * facts.MaxItems
 
 // forgetAccepted forgets the dismissed warnings that no longer apply, so that they are shown if they arise again.
 func (w *Wedding) forgetAccepted() {

@@ -9,8 +9,13 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/facts/factstest"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 const (
@@ -27,7 +32,7 @@ func TestRepeatedHour(t *testing.T) {
 	if sent := s.edit(teardown(450)); sent["dj"] == nil {
 		t.Error("the DJ is not told of a move from the first 02:30 to the second")
 	}
-	var item wedding.Item
+	var item runsheet.Item
 	err := errors.Join(s.FixAt(&item, "2027-10-31T02:30:00+02:00"), s.FixAt(&item, "2027-10-31T02:30:00+01:00"))
 	factstest.WantFieldError(t, err, "start", "clocks repeat")
 	if s.must(s.FixAt(&item, "2027-10-28T22:30:00Z")); item.Day != -1 || item.Time != "00:30" {
@@ -48,13 +53,13 @@ func TestOnlyThoseConcernedAreAsked(t *testing.T) {
 	if len(sent) != 1 || sent["dj"].Sheet.Call != "2027-06-12T15:30:00+02:00" || sent["dj"].Sheet.Lines[0].Was != "2027-06-12T14:00:00+02:00" {
 		t.Errorf("a later ceremony sends %+v, want only the DJ's new call time", sent)
 	}
-	s.wantState("florist", wedding.StateConfirmed)
-	s.wantState("dj", wedding.Delivered)
+	s.wantState("florist", tracking.StateConfirmed)
+	s.wantState("dj", tracking.Delivered)
 
 	// A message with another date is still on its way when the wedding returns to Saturday.
-	s.route(s.apply(wedding.Changes{"start": []byte(`"2027-06-19T16:30:00+02:00"`)}, nil)[0].Content("w"), "email1")
-	s.wantState("florist", wedding.StatePending)
-	if c := s.state("timeline.updated", `{"ceremonyTime":"`+saturday+`"}`); s.offer("florist", &wedding.Statement{Facts: c.Facts}).Skip != "" {
+	s.route(s.apply(facts.Changes{"start": []byte(`"2027-06-19T16:30:00+02:00"`)}, nil)[0].Content("w"), "email1")
+	s.wantState("florist", tracking.StatePending)
+	if c := s.state("timeline.updated", `{"ceremonyTime":"`+saturday+`"}`); s.offer("florist", &facts.Statement{Facts: c.Facts}).Skip != "" {
 		t.Error("the florist is left with the other date")
 	}
 }
@@ -66,9 +71,9 @@ func TestItemIsAskedAboutWithoutAMessage(t *testing.T) {
 	s.join("baker", "3")
 	for _, at := range []string{"12:00", "12:30"} {
 		s.answer("supplierId=3", false)
-		s.wantState("baker", wedding.StateConfirmed)
+		s.wantState("baker", tracking.StateConfirmed)
 		s.edit(items{"cake": {Title: "Cake", Time: at, Participants: only("baker")}})
-		s.wantState("baker", wedding.Unreachable)
+		s.wantState("baker", tracking.Unreachable)
 	}
 }
 
@@ -81,7 +86,7 @@ func TestEarlyItemIsUrgent(t *testing.T) {
 		"check":   {Title: "Sound check", Time: "19:30", Participants: only("dj")},
 	})
 	morning := time.Date(2027, 6, 12, 5, 0, 0, 0, time.UTC) // 07:00 in Berlin
-	early, late := morning.After(wedding.Deadline(sent["florist"], s.now)), morning.After(wedding.Deadline(sent["dj"], s.now))
+	early, late := morning.After(brief.Deadline(sent["florist"], s.now)), morning.After(brief.Deadline(sent["dj"], s.now))
 	if !early || late {
 		t.Errorf("urgent for the florist: %v, for the DJ: %v; want only the florist", early, late)
 	}
@@ -95,7 +100,7 @@ func TestRemindersCountFromCallTime(t *testing.T) {
 	s.runUntil(ceremony)
 	want := map[string]time.Time{florist: time.Date(2027, 6, 11, 6, 0, 0, 0, time.UTC), dj: time.Date(2027, 6, 12, 13, 0, 0, 0, time.UTC)}
 	for _, n := range s.log {
-		if n.Kind == wedding.NoticeCall && n.At.Equal(want[n.Person].Add(-wedding.CallBefore)) {
+		if n.Kind == messaging.NoticeCall && n.At.Equal(want[n.Person].Add(-messaging.CallBefore)) {
 			delete(want, n.Person)
 		}
 	}
@@ -111,8 +116,8 @@ func largeStage(tb testing.TB) *stage {
 	for i := 3; i <= 50; i++ {
 		s.join("p"+strconv.Itoa(i), strconv.Itoa(i), "email")
 	}
-	for i := range wedding.MaxItems - 1 {
-		all["i"+strconv.Itoa(i)] = &wedding.Item{
+	for i := range facts.MaxItems - 1 {
+		all["i"+strconv.Itoa(i)] = &runsheet.Item{
 			Title: "Item " + strconv.Itoa(i), After: "ceremony", Offset: 2*i - 200,
 			Duration: 20, Participants: only(s.Active()[i%50].ID),
 		}
@@ -157,7 +162,7 @@ func TestWhoeverIsHiredForARoleGetsItsItems(t *testing.T) {
 	if got, want := s.warnings(nil), "unfilled: Nobody is hired as Harpiste yet, for Harp."; got != want {
 		t.Errorf("the warnings are %q, want %q", got, want)
 	}
-	invalid := s.SetParticipant(wedding.Participant{ID: "ida", Role: "HARPISTÉ", Owner: wedding.Owner{"supplierId": "9"}}, s.now)
+	invalid := s.SetParticipant(team.Participant{ID: "ida", Role: "HARPISTÉ", Owner: facts.Owner{"supplierId": "9"}}, s.now)
 	if invalid != nil {
 		t.Fatal(invalid)
 	}

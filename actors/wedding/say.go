@@ -10,11 +10,13 @@ import (
 )
 
 // Interpret returns what a statement means for this wedding. The result is s itself if nothing differs.
-func (w *Wedding) Interpret(s *Statement) *Statement { return w.limitToSay(w.interpretBooking(s)) }
+func (w *Wedding) Interpret(s *facts.Statement) *facts.Statement {
+	return w.limitToSay(w.interpretBooking(s))
+}
 
 // limitToSay turns the values that a supplier may not set into proposals. Suppliers decide their own items and bookings, and a venue
 // also what it provides. The result is s itself if nothing differs.
-func (w *Wedding) limitToSay(s *Statement) *Statement {
+func (w *Wedding) limitToSay(s *facts.Statement) *facts.Statement {
 	if !w.isSuppliers(s) || facts.OnlyContext(s) {
 		return s
 	}
@@ -23,7 +25,7 @@ func (w *Wedding) limitToSay(s *Statement) *Statement {
 	limited := *s
 	limited.Facts = nil
 	for _, f := range s.Facts {
-		isOwnItem := f.Name == FactSchedule || facts.IsSchedulePart(f.Name) && f.Name != facts.Delay
+		isOwnItem := f.Name == facts.Schedule || facts.IsSchedulePart(f.Name) && f.Name != facts.Delay
 		decides := isOwnItem || slices.Contains(s.Granted, f.Name) || isVenue && facts.Declared(f.Name).Venue
 		switch {
 		case facts.Repeats(s, f.Name), facts.IsBooking(f.Name):
@@ -41,12 +43,12 @@ func (w *Wedding) limitToSay(s *Statement) *Statement {
 }
 
 // isSuppliers reports whether a statement comes from a supplier, and is about the wedding that others share.
-func (w *Wedding) isSuppliers(s *Statement) bool {
+func (w *Wedding) isSuppliers(s *facts.Statement) bool {
 	return facts.BySupplier(s) && !w.PlannedBy(s.Author) && w.Private == nil
 }
 
 // CancelledBefore reports whether all bookings of a statement's author were cancelled when it was made.
-func (w *Wedding) CancelledBefore(s *Statement) bool {
+func (w *Wedding) CancelledBefore(s *facts.Statement) bool {
 	p := w.ParticipantOf(s.Author)
 	if p == nil || len(p.Bookings) == 0 {
 		return false
@@ -56,14 +58,14 @@ func (w *Wedding) CancelledBefore(s *Statement) bool {
 }
 
 // isVenue reports whether an owner is the wedding's venue, by its kind of ID or by one of its roles.
-func (w *Wedding) isVenue(owner Owner) bool {
+func (w *Wedding) isVenue(owner facts.Owner) bool {
 	return owner[venueVar] != "" || slices.ContainsFunc(w.Active(), func(p *team.Participant) bool {
 		return p.Owner.Includes(owner) && facts.IsVenueRole(p.Role)
 	})
 }
 
 // CheckAuthor returns an *event.RefusalError if a statement's author may not even propose it.
-func (w *Wedding) CheckAuthor(s *Statement) error {
+func (w *Wedding) CheckAuthor(s *facts.Statement) error {
 	if !w.isSuppliers(s) || !w.CancelledBefore(s) {
 		return nil
 	}
@@ -75,7 +77,7 @@ func (w *Wedding) CheckAuthor(s *Statement) error {
 }
 
 // takesBackCancellation reports whether a statement confirms a booking of a supplier who had cancelled it.
-func (w *Wedding) takesBackCancellation(s *Statement) bool {
+func (w *Wedding) takesBackCancellation(s *facts.Statement) bool {
 	c := w.snapshot().CancellationOf(w.ParticipantOf(s.Author))
 	return facts.StatedBooking(s) != "" && c.By == brief.BySupplier
 }

@@ -11,9 +11,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/timeofday"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
@@ -28,7 +30,7 @@ type Mention struct {
 // Scrub removes everything that mentions a data subject, and returns it. A fact whose value is removed becomes unknown,
 // so that no older value takes its place. Another couple loses only its links to the wedding, which keeps all of its own texts.
 func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
-	s := scrubber{who: who, wedding: PublicID(w.ID)}
+	s := scrubber{who: who, wedding: facts.PublicID(w.ID)}
 	before := w.beginChange()
 	maps.DeleteFunc(w.Facts, func(name string, _ *facts.Fact) bool { return s.finds("booking", name) })
 	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
@@ -49,7 +51,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	}
 	s.draft(&w.Draft)
 	w.noteChanges(before, now)
-	w.History = slices.DeleteFunc(w.History, func(c Change) bool {
+	w.History = slices.DeleteFunc(w.History, func(c facts.Change) bool {
 		return s.finds("booking", c.Fact) || s.finds(c.Fact, c.Value) || s.finds(c.Fact, c.Previous)
 	})
 	for i := range w.History {
@@ -61,7 +63,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	})
 	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
 	maps.DeleteFunc(w.Records, func(integration, _ string) bool {
-		return !w.recipients().Tracks(w.Peek(Address{Integration: integration}))
+		return !w.recipients().Tracks(w.Peek(tracking.Address{Integration: integration}))
 	})
 	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
 	w.forgetDuplicates(s.duplicate)
@@ -69,7 +71,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	maps.DeleteFunc(w.People, s.person)
 	w.noteChanges(w.facts().Values(), now) // for the sheets of those who are gone
 	w.Remarks = slices.DeleteFunc(w.Remarks, s.remark)
-	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool {
+	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool {
 		s.answer(n.Answer)
 		if s.remark(n.Remark) || s.conflict(n.Conflict) || s.webhook(n.Event) {
 			return true
@@ -124,12 +126,12 @@ func (s *scrubber) source(source *string) {
 }
 
 // claim reports whether it has removed the claim's value.
-func (s *scrubber) claim(fact string, c *Claim) bool {
+func (s *scrubber) claim(fact string, c *facts.Claim) bool {
 	s.source(&c.Source)
 	if s.refers("source", c.Author) {
 		c.Author = event.Erased
 	}
-	hasItems := fact == FactSchedule || facts.IsSchedulePart(fact)
+	hasItems := fact == facts.Schedule || facts.IsSchedulePart(fact)
 	if !hasItems || !s.finds(fact, c.Value) {
 		return s.clear(fact, &c.Value)
 	}
@@ -171,7 +173,7 @@ func (s *scrubber) entry(raw json.RawMessage) json.RawMessage {
 }
 
 // draft removes the unsent values that mention the subject. The planner's open editor then has an outdated revision.
-func (s *scrubber) draft(d *Draft) {
+func (s *scrubber) draft(d *editing.Draft) {
 	for name, v := range d.Values {
 		if s.finds(name, v.Check) {
 			d.Saves++
@@ -212,7 +214,7 @@ func (s *scrubber) fields(value any) any {
 }
 
 // conflict reports whether a conflict, which may be nil, mentions the subject.
-func (s *scrubber) conflict(c *Conflict) bool {
+func (s *scrubber) conflict(c *facts.Conflict) bool {
 	if c == nil {
 		return false
 	}
@@ -229,7 +231,7 @@ func (s *scrubber) webhook(ev *event.Event) bool {
 }
 
 // participant reports whether the whole participant must be removed.
-func (s *scrubber) participant(p *Participant) bool {
+func (s *scrubber) participant(p *team.Participant) bool {
 	if p.Former != nil && s.participant(p.Former) {
 		p.Former = nil
 	}
@@ -255,7 +257,7 @@ func (s *scrubber) note(as, text string) bool {
 }
 
 // recipient reports whether the whole recipient must be removed.
-func (s *scrubber) recipient(r *Recipient) bool {
+func (s *scrubber) recipient(r *tracking.Recipient) bool {
 	mentions := func(name string, delivered facts.DeliveredValue) bool {
 		return s.finds("booking", name) || s.finds(name, delivered.Value)
 	}
@@ -264,11 +266,11 @@ func (s *scrubber) recipient(r *Recipient) bool {
 		_, has := r.Holds[name]
 		return mentions(name, delivered) || !has
 	})
-	r.Pending = slices.DeleteFunc(r.Pending, func(p *Pending) bool { return slices.ContainsFunc(p.Facts, s.who.In) })
+	r.Pending = slices.DeleteFunc(r.Pending, func(p *tracking.Pending) bool { return slices.ContainsFunc(p.Facts, s.who.In) })
 	r.Record.Webhooks = slices.DeleteFunc(r.Record.Webhooks, func(w *tracking.Webhook) bool { return s.webhook(w.Event) })
 	r.Doubts = slices.DeleteFunc(r.Doubts, s.who.In)
 	r.Unsaid = slices.DeleteFunc(r.Unsaid, s.who.In)
-	maps.DeleteFunc(r.Failures, func(name string, f tracking.Failure) bool { return mentions(name, f.Held) })
+	maps.DeleteFunc(r.Failures, func(name string, f tracking.Failure) bool { return mentions(name, f.DeliveredValue) })
 	return s.finds("recipient", r.To) || r.Owner.Mentions(s.who) && s.note("recipient", r.Owner.String())
 }
 
@@ -277,7 +279,7 @@ func (s *scrubber) person(key string, p *answers.Person) bool {
 	s.answer(p.Answer)
 	maps.DeleteFunc(p.Values, func(name, value string) bool { return s.finds("booking", name) || s.finds(name, value) })
 	if p.Chase != nil {
-		theirs := func(a Address) bool { return s.finds("recipient", a.To) }
+		theirs := func(a tracking.Address) bool { return s.finds("recipient", a.To) }
 		p.Chase.Used, p.Chase.Failed = slices.DeleteFunc(p.Chase.Used, theirs), slices.DeleteFunc(p.Chase.Failed, theirs)
 	}
 	theirs := s.refers("person", key) || s.refers("person", key[strings.Index(key, "/")+1:]) // see PersonKey
@@ -288,7 +290,7 @@ func (s *scrubber) person(key string, p *answers.Person) bool {
 }
 
 // remark reports whether a remark, which may be nil, is the subject's. It empties another's that mentions the subject.
-func (s *scrubber) remark(r *Remark) bool {
+func (s *scrubber) remark(r *answers.Remark) bool {
 	if r == nil {
 		return false
 	}
@@ -299,11 +301,11 @@ func (s *scrubber) remark(r *Remark) bool {
 	return false
 }
 
-func (s *scrubber) noteAnswer(a *Answer) bool {
+func (s *scrubber) noteAnswer(a *answers.Answer) bool {
 	return s.note("answer", fmt.Sprintf("declined: %t; comment: %s", a.Declined, a.Comment))
 }
 
-func (s *scrubber) answer(a *Answer) {
+func (s *scrubber) answer(a *answers.Answer) {
 	if a != nil {
 		s.clear("answer", &a.Comment)
 		s.clear("answer", &a.By)
@@ -313,10 +315,10 @@ func (s *scrubber) answer(a *Answer) {
 // scrubMirror forgets the participants whom an erasure has removed, so that no later event names them.
 func (w *Wedding) scrubMirror() {
 	erased := func(id string) bool {
-		return !slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.ID == id })
+		return !slices.ContainsFunc(w.Participants, func(p *team.Participant) bool { return p.ID == id })
 	}
 	if w.Mirror != nil {
 		maps.DeleteFunc(w.Mirror.Standings, func(id string, _ messaging.MirroredState) bool { return erased(id) })
 	}
-	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Standing != nil && erased(n.Standing.Participant) })
+	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return n.Standing != nil && erased(n.Standing.Participant) })
 }

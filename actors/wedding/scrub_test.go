@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestErasureKeepsItems(t *testing.T) {
@@ -28,15 +30,15 @@ func TestErasureKeepsItems(t *testing.T) {
 			t.Errorf("found %v, and kept %s", found, record)
 		}
 		s.wantTimes("setup 09:00, check 10:00, ceremony 15:00")
-		s.wantState("dj", wedding.StateConfirmed)
+		s.wantState("dj", tracking.StateConfirmed)
 	}
 }
 
 func TestErasureReachesTheDraft(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, nil)
-	s.editDraft(func(e *wedding.DraftEdit) {
-		e.Add(wedding.Item{Title: "Arch", Time: "12:00", Note: "Ring +4915112345678"})
+	s.editDraft(func(e *editing.DraftEdit) {
+		e.Add(runsheet.Item{Title: "Arch", Time: "12:00", Note: "Ring +4915112345678"})
 	})
 	who, err := event.Person("+4915112345678")
 	s.must(err)

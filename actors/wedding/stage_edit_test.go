@@ -7,10 +7,13 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-type items = map[string]*wedding.Item
+type items = map[string]*runsheet.Item
 
 func only(ids ...string) []string { return ids }
 
@@ -26,7 +29,7 @@ func sheetStage(tb testing.TB, start string, all items) *stage {
 }
 
 // apply merges the events for some changes, and returns their statements.
-func (s *stage) apply(changes wedding.Changes, err error) (all []*wedding.Statement) {
+func (s *stage) apply(changes facts.Changes, err error) (all []*facts.Statement) {
 	s.t.Helper()
 	s.must(err)
 	announcements, err := s.Announce(changes)
@@ -34,7 +37,7 @@ func (s *stage) apply(changes wedding.Changes, err error) (all []*wedding.Statem
 	for _, a := range announcements {
 		s.seq++
 		s.now = s.now.Add(time.Second)
-		st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+		st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 		st.Read(&event.Event{
 			Seq: s.seq, Channel: "planning", Type: a.Type, Payload: a.Payload, OccurredAt: s.now, AcceptedAt: s.now,
 			Intent: &event.Intent{Wedding: "w", Repeats: a.Repeats, Items: a.Items, Derived: a.Derived},
@@ -48,13 +51,13 @@ func (s *stage) apply(changes wedding.Changes, err error) (all []*wedding.Statem
 // alter changes some facts without sending anything.
 func (s *stage) alter(object string) {
 	s.t.Helper()
-	var changes wedding.Changes
+	var changes facts.Changes
 	err := json.Unmarshal([]byte(object), &changes)
 	s.apply(changes, err)
 }
 
 // patch merges the events for some changes, and mails the florist and the DJ. It returns the summaries by participant.
-func (s *stage) patch(changes wedding.Changes, err error) map[string]*event.WeddingSummary {
+func (s *stage) patch(changes facts.Changes, err error) map[string]*event.WeddingSummary {
 	s.t.Helper()
 	sent := map[string]*event.WeddingSummary{}
 	for _, st := range s.apply(changes, err) {
@@ -70,27 +73,27 @@ func (s *stage) patch(changes wedding.Changes, err error) map[string]*event.Wedd
 }
 
 // offer routes a statement to a participant's first method.
-func (s *stage) offer(id string, st *wedding.Statement) wedding.Verdict {
-	return s.Route(s, []wedding.Address{s.methods[id][0].Address}, s.ParticipantByID(id).Owner, st, s.now)
+func (s *stage) offer(id string, st *facts.Statement) messaging.Verdict {
+	return s.Route(s, []tracking.Address{s.methods[id][0].Address}, s.ParticipantByID(id).Owner, st, s.now)
 }
 
 // begin starts the attempt of a pending message.
-func (s *stage) begin(to wedding.Address, c event.Content) *wedding.Letter {
-	return s.Report(&wedding.Report{Step: wedding.StepBegin, To: []wedding.Address{to}, Content: c, Turn: &wedding.Turn{}}, s.now).Letter
+func (s *stage) begin(to tracking.Address, c event.Content) *messaging.MessageContent {
+	return s.Report(&messaging.Report{Step: messaging.StepBegin, To: []tracking.Address{to}, Content: c, Turn: &messaging.PendingMessage{}}, s.now).Letter
 }
 
 // write starts the attempt of a pending message, and delivers it unless it is skipped.
-func (s *stage) write(to wedding.Address, c event.Content) *wedding.Letter {
+func (s *stage) write(to tracking.Address, c event.Content) *messaging.MessageContent {
 	l := s.begin(to, c)
 	if l.Skip == "" {
-		s.Report(&wedding.Report{Step: wedding.StepDelivered, To: []wedding.Address{to}, Content: c, Said: &l.Said}, s.now)
+		s.Report(&messaging.Report{Step: messaging.StepDelivered, To: []tracking.Address{to}, Content: c, Said: &l.SentValues}, s.now)
 	}
 	return l
 }
 
 func (s *stage) set(object string) map[string]*event.WeddingSummary {
 	s.t.Helper()
-	var changes wedding.Changes
+	var changes facts.Changes
 	err := json.Unmarshal([]byte(object), &changes)
 	return s.patch(changes, err)
 }
@@ -104,7 +107,7 @@ func (s *stage) edit(all items) map[string]*event.WeddingSummary {
 func (s *stage) listFrom(supplier, list string) {
 	s.seq++
 	s.now = s.now.Add(time.Second)
-	st := &wedding.Statement{IDs: []string{"w"}, Source: "api:supplierId=" + supplier, Author: wedding.Owner{"supplierId": supplier}}
+	st := &facts.Statement{IDs: []string{"w"}, Source: "api:supplierId=" + supplier, Author: facts.Owner{"supplierId": supplier}}
 	st.Read(&event.Event{
 		Seq: s.seq, Type: "timeline.updated",
 		Payload: json.RawMessage(`{"schedule":` + list + `}`), OccurredAt: s.now,
@@ -126,7 +129,7 @@ func (s *stage) wantTimes(want string) {
 	}
 }
 
-func (s *stage) warnings(owner wedding.Owner) string {
+func (s *stage) warnings(owner facts.Owner) string {
 	var all []string
 	for _, w := range s.RunSheet(owner).Warnings {
 		all = append(all, w.Kind+": "+w.Message)

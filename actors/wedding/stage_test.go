@@ -8,9 +8,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	_ "github.com/wedsync/wedsync/actors/adapter" // registers the vendors
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // ceremony is when the wedding of a stage starts at first.
@@ -24,10 +30,10 @@ type stage struct {
 	t       testing.TB
 	now     time.Time
 	seq     uint64
-	policy  wedding.Reminders
-	methods map[string][]wedding.Method // by participant
-	broken  []string                    // the integrations whose updates are dead-lettered
-	log     []wedding.Notice            // the notices that were sent
+	policy  messaging.Reminders
+	methods map[string][]tracking.Method // by participant
+	broken  []string                     // the integrations whose updates are dead-lettered
+	log     []messaging.Notice           // the notices that were sent
 }
 
 // newStage returns a wedding whose florist has the given kinds of methods, and has confirmed nothing.
@@ -35,7 +41,7 @@ func newStage(tb testing.TB, before time.Duration, kinds ...string) *stage {
 	tb.Helper()
 	s := &stage{
 		Wedding: &wedding.Wedding{ID: "w", Secrets: []string{"secret"}}, t: tb, now: ceremony.Add(-before),
-		policy: wedding.Reminders{Enabled: true}.WithDefaults(), methods: map[string][]wedding.Method{},
+		policy: messaging.Reminders{Enabled: true}.WithDefaults(), methods: map[string][]tracking.Method{},
 	}
 	s.join("florist", "1", kinds...)
 	return s
@@ -43,32 +49,32 @@ func newStage(tb testing.TB, before time.Duration, kinds ...string) *stage {
 
 func (s *stage) join(id, supplier string, kinds ...string) {
 	s.t.Helper()
-	err := s.SetParticipant(wedding.Participant{
+	err := s.SetParticipant(team.Participant{
 		ID:    id,
 		Role:  id,
 		Phone: "+49" + supplier,
-		Owner: wedding.Owner{"supplierId": supplier},
+		Owner: facts.Owner{"supplierId": supplier},
 	}, s.now)
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	for _, kind := range kinds {
-		s.methods[id] = append(s.methods[id], wedding.Method{Address: wedding.Address{Integration: kind + supplier}, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address})
+		s.methods[id] = append(s.methods[id], tracking.Method{Address: tracking.Address{Integration: kind + supplier}, Kind: kind, AddressKind: contract.ReachByKind(kind).Address})
 	}
 }
 
-func (s *stage) Methods(_ *wedding.Wedding, p *wedding.Participant) []wedding.Method {
+func (s *stage) Methods(_ *wedding.Wedding, p *team.Participant) []tracking.Method {
 	return slices.Clone(s.methods[p.ID])
 }
 
-func (s *stage) Describe(a wedding.Address) (wedding.Method, bool) {
-	return wedding.Method{Address: a, Kind: wedding.KindSystem, Name: a.Integration}, true
+func (s *stage) Describe(a tracking.Address) (tracking.Method, bool) {
+	return tracking.Method{Address: a, Kind: tracking.KindSystem, Name: a.Integration}, true
 }
 
 func (s *stage) state(eventType, payload string) event.Content {
 	s.seq++
 	s.now = s.now.Add(time.Second)
-	st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+	st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 	st.Read(&event.Event{
 		Seq: s.seq, Channel: "planning", Type: eventType,
 		Payload: json.RawMessage(payload), OccurredAt: s.now, AcceptedAt: s.now,
@@ -83,14 +89,14 @@ func (s *stage) move(to time.Time) event.Content {
 
 // route makes a delivery pending. An integration's name is its kind, followed by its supplier's one-digit ID.
 func (s *stage) route(c event.Content, integration string) {
-	r := s.Recipient(wedding.Address{Integration: integration})
-	r.Owner, r.Personal = wedding.Owner{"supplierId": integration[len(integration)-1:]}, !strings.HasPrefix(integration, wedding.KindSystem)
+	r := s.Recipient(tracking.Address{Integration: integration})
+	r.Owner, r.Personal = facts.Owner{"supplierId": integration[len(integration)-1:]}, !strings.HasPrefix(integration, tracking.KindSystem)
 	r.Routed(c)
 }
 
-func (s *stage) report(c event.Content, integration string, step wedding.Step, outcome event.Outcome, reason string) {
-	to := wedding.Address{Integration: integration}
-	s.Report(&wedding.Report{Step: step, To: []wedding.Address{to}, Content: c, Outcome: outcome, Reason: reason}, s.now)
+func (s *stage) report(c event.Content, integration string, step messaging.Step, outcome event.Outcome, reason string) {
+	to := tracking.Address{Integration: integration}
+	s.Report(&messaging.Report{Step: step, To: []tracking.Address{to}, Content: c, Outcome: outcome, Reason: reason}, s.now)
 	if outcome == event.Dead {
 		s.Undelivered(s.PersonKey(s.Peek(to)), to)
 	}
@@ -98,19 +104,19 @@ func (s *stage) report(c event.Content, integration string, step wedding.Step, o
 
 func (s *stage) deliver(c event.Content, integration string) {
 	s.route(c, integration)
-	s.report(c, integration, wedding.StepBegin, "", "")
-	s.report(c, integration, wedding.StepDelivered, "", "")
+	s.report(c, integration, messaging.StepBegin, "", "")
+	s.report(c, integration, messaging.StepDelivered, "", "")
 }
 
 func (s *stage) fail(c event.Content, integration string, outcome event.Outcome, reason string) {
 	s.route(c, integration)
-	s.report(c, integration, wedding.StepFailed, outcome, reason)
+	s.report(c, integration, messaging.StepFailed, outcome, reason)
 }
 
 func (s *stage) answer(person string, declined bool) {
 	s.t.Helper()
 	s.now = s.now.Add(time.Second)
-	if err := s.Answer(person, s.Version, wedding.Answer{Declined: declined, Via: "link", At: s.now}); err != nil {
+	if err := s.Answer(person, s.Version, answers.Answer{Declined: declined, Via: "link", At: s.now}); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -123,12 +129,12 @@ func (s *stage) runUntil(end time.Time) {
 		s.Sent(s.Notified)
 		s.log = append(s.log, notices...)
 		for _, n := range notices {
-			if n.Kind != wedding.NoticeReminder {
+			if n.Kind != messaging.NoticeReminder {
 				continue
 			}
 			c := s.Message(n, s.now).Content
-			s.report(c, n.To.Integration, wedding.StepBegin, "", "")
-			s.report(c, n.To.Integration, wedding.StepDelivered, "", "")
+			s.report(c, n.To.Integration, messaging.StepBegin, "", "")
+			s.report(c, n.To.Integration, messaging.StepDelivered, "", "")
 		}
 		switch {
 		case len(notices) > 0:
@@ -144,17 +150,17 @@ func (s *stage) runUntil(end time.Time) {
 	s.t.Fatal("the reminders do not end")
 }
 
-func (s *stage) row(id string) wedding.Row {
+func (s *stage) row(id string) messaging.Row {
 	s.t.Helper()
 	rows := s.Rows(s)
-	at := slices.IndexFunc(rows, func(r wedding.Row) bool { return r.ID == id })
+	at := slices.IndexFunc(rows, func(r messaging.Row) bool { return r.ID == id })
 	if at < 0 {
 		s.t.Fatalf("no row %s in %+v", id, rows)
 	}
 	return rows[at]
 }
 
-func (s *stage) wantState(id string, want wedding.State) {
+func (s *stage) wantState(id string, want tracking.State) {
 	s.t.Helper()
 	if row := s.row(id); row.State != want {
 		s.t.Errorf("%s is %s, want %s: %+v", id, row.State, want, row)
@@ -174,7 +180,7 @@ func confirmedStage(tb testing.TB, before time.Duration, kinds ...string) *stage
 
 const week = 7 * 24 * time.Hour
 
-func (*stage) Passes(*wedding.Wedding, *wedding.Participant, wedding.Address, wedding.Announcement) bool {
+func (*stage) Passes(*wedding.Wedding, *team.Participant, tracking.Address, facts.Announcement) bool {
 	return true
 }
 
@@ -188,9 +194,9 @@ func (s *stage) must(err error) {
 }
 
 // reminded returns the reminders and the calls so far.
-func (s *stage) reminded() []wedding.Notice {
-	return slices.DeleteFunc(slices.Clone(s.log), func(n wedding.Notice) bool {
-		return n.Kind != wedding.NoticeReminder && n.Kind != wedding.NoticeCall
+func (s *stage) reminded() []messaging.Notice {
+	return slices.DeleteFunc(slices.Clone(s.log), func(n messaging.Notice) bool {
+		return n.Kind != messaging.NoticeReminder && n.Kind != messaging.NoticeCall
 	})
 }
 
@@ -198,7 +204,7 @@ func (s *stage) reminded() []wedding.Notice {
 func (s *stage) steps() string {
 	var all []string
 	for _, n := range s.reminded() {
-		if n.Kind == wedding.NoticeCall {
+		if n.Kind == messaging.NoticeCall {
 			n.To.Integration = "call"
 		}
 		all = append(all, n.To.Integration)

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // keptStage returns a wedding whose florist and DJ are kept up to date, and have everything.
@@ -26,14 +28,14 @@ func keptStage(t *testing.T, all items) *stage {
 func (s *stage) publish(pause time.Duration, id, eventType, payload string) event.Content {
 	s.seq++
 	s.now = s.now.Add(pause)
-	st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+	st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 	st.Read(&event.Event{ID: id, Seq: s.seq, Channel: "planning", Type: eventType, Payload: []byte(payload), AcceptedAt: s.now}, nil)
 	s.Merge(s.now, st)
 	return st.Content("w")
 }
 
 // sendUpdates wakes the wedding, sends its updates, and returns them.
-func (s *stage) sendUpdates() []wedding.Notice {
+func (s *stage) sendUpdates() []messaging.Notice {
 	all := s.updates(0)
 	for _, n := range all {
 		c := s.Message(n, s.now).Content
@@ -83,7 +85,7 @@ func TestEditsForOthersPutOffNoIntroduction(t *testing.T) {
 	s := keptStage(t, nil)
 	s.join("cake", "3", "email")
 	s.ParticipantByID("cake").Notify = new(true)
-	var sent []wedding.Notice
+	var sent []messaging.Notice
 	for minute := range 4 {
 		s.edit(items{"set": {Title: "Set", Time: fmt.Sprint("21:0", minute), Participants: only("dj")}})
 		sent = append(sent, s.sendUpdates()...)
@@ -97,9 +99,9 @@ func TestEndlessAdjustmentsPutOffNoDelay(t *testing.T) {
 	t.Parallel()
 	s := lateStage(t, 16)
 	began := s.now
-	var sent []wedding.Notice
+	var sent []messaging.Notice
 	for minutes := 1; len(sent) == 0 && minutes < 60; minutes++ { // one each second
-		s.patch(s.RunLate(wedding.Delay{Minutes: minutes, From: "dance"}, s.now))
+		s.patch(s.RunLate(runsheet.Delay{Minutes: minutes, From: "dance"}, s.now))
 		sent = s.sendUpdates()
 	}
 	if waited := s.now.Sub(began); len(sent) != 1 || waited != 31*time.Second || !sent[0].News.Since.Equal(s.now) {

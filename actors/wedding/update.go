@@ -18,16 +18,16 @@ type Payload = map[string]json.RawMessage
 
 // Complete adds to a payload what its statement takes for granted: the time of day for a date, and the consequences of a new place or
 // start. Subscribers and systems then get all that changes. It reports whether it has added anything.
-func (w *Wedding) Complete(payload Payload, s *Statement) bool {
+func (w *Wedding) Complete(payload Payload, s *facts.Statement) bool {
 	stated, values := s.Values(), w.Interpret(s).Values()
 	more := map[string]string{}
-	date := facts.ParseMoment(cmp.Or(stated[FactStart], stated[FactDate]))
-	lacksTime := date.AllDay || stated[FactDate] != ""
-	repeatsDay := stated[FactStart] == "" && facts.DateOf(date.Text) == facts.DateOf(w.Start().Text)
+	date := facts.ParseMoment(cmp.Or(stated[facts.Start], stated[facts.Date]))
+	lacksTime := date.AllDay || stated[facts.Date] != ""
+	repeatsDay := stated[facts.Start] == "" && facts.DateOf(date.Text) == facts.DateOf(w.Start().Text)
 	if start := w.facts().KeepTimeOfDay(date); lacksTime && !repeatsDay && start != "" {
-		more[FactStart] = start
-		if values[FactStart]+values[FactDate] != "" { // it is not just proposed
-			values[FactStart] = start
+		more[facts.Start] = start
+		if values[facts.Start]+values[facts.Date] != "" { // it is not just proposed
+			values[facts.Start] = start
 		}
 	}
 	maps.Copy(more, w.facts().Consequences(values))
@@ -38,27 +38,27 @@ func (w *Wedding) Complete(payload Payload, s *Statement) bool {
 }
 
 // Check returns, by fact, why a statement cannot do to this wedding what it says.
-func (w *Wedding) Check(payload Payload, s *Statement, now time.Time) map[string]string {
+func (w *Wedding) Check(payload Payload, s *facts.Statement, now time.Time) map[string]string {
 	problems := map[string]string{}
 	s = w.Interpret(s)
 	maps.Copy(problems, s.Problems)
 	values := s.Values()
-	start := w.facts().Local(cmp.Or(values[FactStart], values[FactDate]))
-	isNewest := s.Stamp.After(w.facts().ClaimOf(FactStart).Stamp)
+	start := w.facts().Local(cmp.Or(values[facts.Start], values[facts.Date]))
+	isNewest := s.Stamp.After(w.facts().ClaimOf(facts.Start).Stamp)
 	if isNewest && w.facts().MovesToPast(start.Text, now) {
-		problems[FactStart] = fmt.Sprintf("%s is in the past, but the wedding is still to come; correct the date, or let a planner confirm it", start.Text)
+		problems[facts.Start] = fmt.Sprintf("%s is in the past, but the wedding is still to come; correct the date, or let a planner confirm it", start.Text)
 	}
 	if start.IsZero() {
 		start = w.Start()
 	}
-	if end := facts.ParseMoment(values[FactEnd]); isNewest && !end.IsZero() && !end.AllDay && !end.After(start.Time) {
-		problems[FactEnd] = fmt.Sprintf("endTime %s must be after the start, %s", end.Text, start.Text)
+	if end := facts.ParseMoment(values[facts.End]); isNewest && !end.IsZero() && !end.AllDay && !end.After(start.Time) {
+		problems[facts.End] = fmt.Sprintf("endTime %s must be after the start, %s", end.Text, start.Text)
 	}
 	if problem := w.revivalProblem(payload, s, start); problem != "" {
-		problems[FactStatus] = problem
+		problems[facts.Status] = problem
 	}
 	if problem := w.capacityProblem(payload, s); problem != "" {
-		problems[FactCapacity] = problem
+		problems[facts.Capacity] = problem
 	}
 	return problems
 }
@@ -69,14 +69,14 @@ func (w *Wedding) MovesToPast(start string, now time.Time) bool {
 }
 
 // revivalProblem returns the problem of a statement that leaves open whether a cancelled wedding takes place after all, or "".
-func (w *Wedding) revivalProblem(payload Payload, s *Statement, start event.Moment) string {
-	if w.Status() != Cancelled || w.Start().IsZero() || !s.Stamp.After(w.facts().ClaimOf(FactStatus).Stamp) {
+func (w *Wedding) revivalProblem(payload Payload, s *facts.Statement, start event.Moment) string {
+	if w.Status() != facts.Cancelled || w.Start().IsZero() || !s.Stamp.After(w.facts().ClaimOf(facts.Status).Stamp) {
 		return ""
 	}
-	stated, _ := fact.Text.Read(payload[FactStatus]) // any other value is the product's own
+	stated, _ := fact.Text.Read(payload[facts.Status]) // any other value is the product's own
 	sameDay := facts.DayOf(start).Equal(facts.DayOf(w.Start()))
 	switch {
-	case s.Values()[FactStatus] == Planned && stated != Planned && sameDay:
+	case s.Values()[facts.Status] == facts.Planned && stated != facts.Planned && sameDay:
 		return "the wedding is cancelled, and already had this date; " + facts.HowToRevive
 	case s.Event.Type == event.TypeTimelineUpdated && !sameDay:
 		return "the wedding is cancelled, so a new day would reach nobody; " + facts.HowToRevive
@@ -85,12 +85,12 @@ func (w *Wedding) revivalProblem(payload Payload, s *Statement, start event.Mome
 }
 
 // capacityProblem returns the problem of a capacity that does not apply to the wedding's room or day, or "".
-func (w *Wedding) capacityProblem(payload Payload, s *Statement) string {
+func (w *Wedding) capacityProblem(payload Payload, s *facts.Statement) string {
 	if s.Event.Type != event.TypeCapacityChanged {
 		return ""
 	}
-	room, _ := fact.Text.Read(payload[FactRoom]) // the statement has the problem of an unreadable one
-	if own := w.facts().Value(FactRoom); room != "" && own != "" && !facts.SamePlace(room, own) {
+	room, _ := fact.Text.Read(payload[facts.Room]) // the statement has the problem of an unreadable one
+	if own := w.facts().Value(facts.Room); room != "" && own != "" && !facts.SamePlace(room, own) {
 		return fmt.Sprintf("the capacity is that of the room %q, but the wedding is in %q; to move it, publish event.details", room, own)
 	}
 	from, _ := fact.Time.Read(payload["effectiveFrom"]) // it is optional
@@ -101,7 +101,7 @@ func (w *Wedding) capacityProblem(payload Payload, s *Statement) string {
 }
 
 // Outdated returns the facts for which a statement has other values than the wedding, but is too old to change them.
-func (w *Wedding) Outdated(s *Statement) (names []string) {
+func (w *Wedding) Outdated(s *facts.Statement) (names []string) {
 	current := w.facts().Values()
 	for name, value := range w.Interpret(s).Values() {
 		if w.facts().ClaimOf(name).Stamp.After(s.Stamp) && !facts.Same(name, value, current[name]) {
@@ -114,10 +114,10 @@ func (w *Wedding) Outdated(s *Statement) (names []string) {
 
 // Withhold notes the problems of an event that cannot be refused, so that the planner sees them. Their facts keep their values. If the
 // event would mislead without them, it moves to a channel that only the planner can read.
-func (w *Wedding) Withhold(ev *event.Event, s *Statement, problems map[string]string) {
+func (w *Wedding) Withhold(ev *event.Event, s *facts.Statement, problems map[string]string) {
 	essential := append(facts.ImpliedBy(ev.Type), SubjectEvent)
 	if !facts.IsCancellation(ev.Type) {
-		essential = append(essential, FactStart, FactDate, FactStatus)
+		essential = append(essential, facts.Start, facts.Date, facts.Status)
 	}
 	if slices.ContainsFunc(essential, func(name string) bool { return problems[name] != "" }) {
 		*ev = w.proposal(*ev, s, nil)

@@ -21,9 +21,9 @@ type vacancy struct {
 func (v vacancy) name() string { return rolePrefix + facts.Slug(v.Role) }
 
 // filledBy reports whether somebody in a team has the role, or has replaced its supplier.
-func (v vacancy) filledBy(members []*Participant) bool {
-	return slices.ContainsFunc(members, func(p *Participant) bool {
-		return p.ID == v.Participant || SameRole(p.Role, v.Role)
+func (v vacancy) filledBy(members []*team.Participant) bool {
+	return slices.ContainsFunc(members, func(p *team.Participant) bool {
+		return p.ID == v.Participant || team.SameRole(p.Role, v.Role)
 	})
 }
 
@@ -46,16 +46,16 @@ func (w *Wedding) closeVacancies() {
 }
 
 // vacancyProblems returns a problem for each vacancy, unless the wedding is cancelled.
-func (w *Wedding) vacancyProblems() (all []Problem) {
-	if w.Status() == Cancelled {
+func (w *Wedding) vacancyProblems() (all []facts.Problem) {
+	if w.Status() == facts.Cancelled {
 		return nil
 	}
 	for _, v := range w.Vacancies {
 		if v.filledBy(w.Active()) { // an event has brought its supplier back
 			continue
 		}
-		all = append(all, Problem{
-			Kind: ProblemVacancy, Fact: v.name(), Role: v.Role, Source: "api", At: v.Since,
+		all = append(all, facts.Problem{
+			Kind: facts.ProblemVacancy, Fact: v.name(), Role: v.Role, Source: "api", At: v.Since,
 			Detail: "The wedding has lost its only supplier for the role " + v.Role + ".",
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // View is a wedding as the API and its channel present it.
@@ -36,14 +37,14 @@ type View struct {
 
 	BookingCancelled bool `json:"bookingCancelled,omitempty" doc:"The caller is a supplier whose bookings are all cancelled."`
 
-	Cleared  []string  `json:"cleared,omitempty" doc:"The facts that have had a value, and now have none."`
-	Bookings []Booking `json:"bookings,omitempty"`
-	RunSheet RunSheet  `json:"runSheet,omitzero" doc:"The schedule's items. Lists of weddings leave it out."`
+	Cleared  []string          `json:"cleared,omitempty" doc:"The facts that have had a value, and now have none."`
+	Bookings []Booking         `json:"bookings,omitempty"`
+	RunSheet runsheet.RunSheet `json:"runSheet,omitzero" doc:"The schedule's items. Lists of weddings leave it out."`
 
 	Facts     map[string]FactView `json:"facts,omitempty" doc:"The origin and the previous value of each fact."`
 	Unread    int                 `json:"unread,omitempty" doc:"The number of remarks that the planner has not read. Only for callers that are not bound to an owner."`
-	Conflicts []Conflict          `json:"conflicts,omitempty" doc:"Only for callers that are not bound to an owner."`
-	Problems  []Problem           `json:"problems,omitempty" doc:"Unreadable values, unlikely dates, and whatever a limit has left out. Only for callers that are not bound to an owner."`
+	Conflicts []facts.Conflict    `json:"conflicts,omitempty" doc:"Only for callers that are not bound to an owner."`
+	Problems  []facts.Problem     `json:"problems,omitempty" doc:"Unreadable values, unlikely dates, and whatever a limit has left out. Only for callers that are not bound to an owner."`
 
 	Unreviewed *Gap `json:"unreviewed,omitempty" doc:"After a restore, the period that is missing, until a planner reviews the wedding. Only for callers that are not bound to an owner."`
 }
@@ -69,23 +70,23 @@ func (w *Wedding) Outline() *View { return w.outline(w.snapshot().ValuesWithList
 
 func (w *Wedding) outline(values map[string]string) *View {
 	return &View{
-		ID:            PublicID(w.ID),
+		ID:            facts.PublicID(w.ID),
 		Aliases:       w.Aliases,
 		WeddingID:     w.WeddingID,
 		CoupleIDs:     w.CoupleIDs,
 		Version:       w.Version,
 		ChangedAt:     w.Changed,
-		Couple:        values[FactCouple],
-		Start:         values[FactStart],
-		End:           values[FactEnd],
-		TimeZone:      values[FactTimeZone],
-		Place:         values[FactPlace],
-		Room:          values[FactRoom],
-		GuestCount:    facts.ParseCount(values[FactGuestCount]),
-		Capacity:      facts.ParseCount(values[FactCapacity]),
-		Schedule:      json.RawMessage(values[FactSchedule]),
-		Address:       values[FactAddress],
-		Status:        values[FactStatus],
+		Couple:        values[facts.Couple],
+		Start:         values[facts.Start],
+		End:           values[facts.End],
+		TimeZone:      values[facts.TimeZone],
+		Place:         values[facts.Place],
+		Room:          values[facts.Room],
+		GuestCount:    facts.ParseCount(values[facts.GuestCount]),
+		Capacity:      facts.ParseCount(values[facts.Capacity]),
+		Schedule:      json.RawMessage(values[facts.Schedule]),
+		Address:       values[facts.Address],
+		Status:        values[facts.Status],
 		Postponed:     w.Postponed(),
 		PostponedFrom: w.facts().PostponedFrom(),
 		Agency:        w.Agency,
@@ -94,7 +95,7 @@ func (w *Wedding) outline(values map[string]string) *View {
 
 // View returns what an owner may see of the wedding. A nil owner sees everything, and a supplier sees only their own
 // bookings. The caller must have checked [Wedding.Admits].
-func (w *Wedding) View(owner Owner) *View {
+func (w *Wedding) View(owner facts.Owner) *View {
 	if w.PlannedBy(owner) {
 		owner = nil
 	}
@@ -106,13 +107,13 @@ func (w *Wedding) View(owner Owner) *View {
 	v.BookingCancelled = w.Withdrawn(owner)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		switch c := w.facts().ClaimOf(name); {
-		case c.Value == "" && name != FactSchedule || values[name] == "":
+		case c.Value == "" && name != facts.Schedule || values[name] == "":
 		case facts.IsBooking(name):
 			v.addBooking(w, name, owner)
 		default:
 			f := facts.Declared(name)
 			view := FactView{Value: f.Type.Encode(values[name]), Source: c.Source, At: c.Stamp.Time()}
-			if previous := w.facts().Previous(name); previous.Value != "" && (name != FactSchedule || c == w.Facts[name].Current()) {
+			if previous := w.facts().Previous(name); previous.Value != "" && (name != facts.Schedule || c == w.Facts[name].Current()) {
 				view.Previous = f.Type.Encode(previous.Value)
 			}
 			if len(owner) > 0 { // the rest names another supplier's integration or a user
@@ -130,7 +131,7 @@ func (w *Wedding) View(owner Owner) *View {
 	return v
 }
 
-func (v *View) addBooking(w *Wedding, name string, viewer Owner) {
+func (v *View) addBooking(w *Wedding, name string, viewer facts.Owner) {
 	b := Booking{ID: facts.BookingID(name), Fact: name, Status: w.Facts[name].Current().Value}
 	visible := len(viewer) == 0 || viewer.Couple() != ""
 	for _, p := range w.Active() {

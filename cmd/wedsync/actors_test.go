@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 )
 
 func TestActors(t *testing.T) {
@@ -37,7 +37,7 @@ func TestActors(t *testing.T) {
 			}
 		}
 	}
-	var list actors.ActorList
+	var list observer.ActorList
 	if got := wedsync(t, "actors", "--json", "--addr", node.URL); json.Unmarshal([]byte(got.out), &list) != nil || len(list.Items) != 3 || len(list.Missing) != 1 {
 		t.Errorf("--json: %+v", got)
 	}

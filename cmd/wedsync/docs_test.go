@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -118,7 +119,7 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 // TestEveryVendorHasAPage checks that each vendor's page documents all of its settings and secrets.
 func TestEveryVendorHasAPage(t *testing.T) {
 	t.Parallel()
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		a, err := adapter.Lookup(vendor)
 		if err != nil {
 			t.Fatal(err)

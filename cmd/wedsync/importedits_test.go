@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -88,7 +88,7 @@ func editExport(random *rand.Rand, e exported, step int) (title, value string) {
 }
 
 // answerFor returns the answer that prefers an edit.
-func answerFor(q server.ImportQuestion, value string) string {
+func answerFor(q importer.ImportQuestion, value string) string {
 	for _, c := range q.Choices {
 		if c.Value == "file" || c.Value == "clock" || strings.HasPrefix(c.Label, "Line") && strings.Contains(c.Label, wallClock(value)) {
 			return c.Value
@@ -106,14 +106,14 @@ func TestLongAnyEditOfAnExportIsAppliedOrAskedAbout(t *testing.T) {
 	for seed := range seeds {
 		random, id := rand.New(rand.NewPCG(uint64(seed), 0)), fmt.Sprint("w", seed)
 		wedding := id + ",Ida & Bo,YEAR-06-19,15:00,23:00,Barn,Hall,80,120"
-		o.imports(fmt.Sprintf("ID,Couple,Date,Start,End,Venue,Room,Guests,Capacity,DJ,DJ email,Band\n%s,Kit %[2]s,%[2]s@example.com,Larks %[2]s\n", wedding, id), server.Import{})
+		o.imports(fmt.Sprintf("ID,Couple,Date,Start,End,Venue,Room,Guests,Capacity,DJ,DJ email,Band\n%s,Kit %[2]s,%[2]s@example.com,Larks %[2]s\n", wedding, id), importer.Import{})
 		if random.IntN(2) == 0 { // the export then differs from what was imported
 			o.has(o.send("", "PATCH", "/api/weddings/"+id, `{"place":"Mill","room":"Barn","guestCount":95}`))
 		}
 		file := o.exported(id)
 		title, value := editExport(random, file, seed)
 
-		in := server.Import{Answers: map[string]string{}}
+		in := importer.Import{Answers: map[string]string{}}
 		report := o.imports(file.String(), in)
 		for round := 0; report.Blocked() && round < 5; round++ {
 			for _, q := range report.Questions {
@@ -131,7 +131,7 @@ func TestLongAnyEditOfAnExportIsAppliedOrAskedAbout(t *testing.T) {
 				t.Errorf("seed %d: the preview has %+v, but the result is\n%s", seed, c, after)
 			}
 		}
-		if again := o.imports(after.String(), server.Import{}); again.Blocked() || again.Unchanged != 1 {
+		if again := o.imports(after.String(), importer.Import{}); again.Blocked() || again.Unchanged != 1 {
 			t.Errorf("seed %d: the unedited export\n%sgives %+v", seed, after, again)
 		}
 	}

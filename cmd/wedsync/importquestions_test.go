@@ -5,15 +5,15 @@ import (
 	"strings"
 	"testing"
 
-	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 // imports sends a file to the API.
-func (o *weddingOffice) imports(file string, in server.Import) *server.ImportReport {
+func (o *weddingOffice) imports(file string, in importer.Import) *importer.ImportReport {
 	o.t.Helper()
 	in.File = []byte(nextYearIn(file))
 	body, _ := json.Marshal(in)
-	var report server.ImportReport
+	var report importer.ImportReport
 	if text := o.send("", "POST", "/api/imports", string(body)); json.Unmarshal([]byte(text), &report) != nil {
 		o.t.Fatal(text)
 	}
@@ -49,7 +49,7 @@ func TestSuppliersJoinAPostponedWeddingOnceItHasADate(t *testing.T) {
 	o.withMail()
 	const imports, head = "weddings import - --yes", "ID,Couple,Date,Status,Band,Band email,Couple email\n"
 	const postponed = head + "w1,Ida & Bo,YEAR-06-19,Postponed,Trio,trio@example.com,ida@example.com\n"
-	if r := o.imports(postponed, server.Import{DryRun: true}); r.Weddings[0].Status != "planned" || r.Weddings[0].Start != "" {
+	if r := o.imports(postponed, importer.Import{DryRun: true}); r.Weddings[0].Status != "planned" || r.Weddings[0].Start != "" {
 		t.Errorf("the preview does not show what is stored: %+v", r.Weddings[0])
 	}
 	o.expect(postponed, imports, exitOK, "1 created", "Trio is not added", "ida@example.com is left out", "deliveries to send: 0")
@@ -67,7 +67,7 @@ func TestOneAnswerConfirmsAllGuesses(t *testing.T) {
 	const imports, head = "weddings import - --yes", "ID,Couple,Date,Lane,Description\n"
 	const file = head + "w1,Ida & Bo,YEAR-06-19,Cruising,Band: Trio (trio@example.com)\n" +
 		"w2,Kim & Lu,YEAR-07-17,Cruising,Band: Duo (duo@example.com) - too dear\nw3,Mo & Jo,YEAR-08-07,Proposal out,\n"
-	if r := o.imports(file, server.Import{}); !r.DryRun || len(r.Questions) != 1 || len(r.Questions[0].Details) != 5 {
+	if r := o.imports(file, importer.Import{}); !r.DryRun || len(r.Questions) != 1 || len(r.Questions[0].Details) != 5 {
 		t.Fatalf("got %+v", r)
 	}
 	o.expect(file, imports, exitOK, "2 created", "1 left out", "--answer guesses=yes|each", "The wedding’s status")
@@ -85,11 +85,11 @@ func TestAnOddRowStopsOnlyAnImportThatNobodyChecks(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
 	file := "Couple,Date\nIda & Bo,YEAR-06-19\nKim & Lu,in the summer\n"
-	if r := o.imports(file, server.Import{}); !r.DryRun || len(r.Mistakes) != 1 {
+	if r := o.imports(file, importer.Import{}); !r.DryRun || len(r.Mistakes) != 1 {
 		t.Errorf("unchecked: %+v", r)
 	}
 	long := "Al & " + strings.Repeat("X", 300) + ",YEAR-06-26\n"
-	if r := o.imports(file+long, server.Import{Checked: true, DryRun: true}); r.Blocked() || r.Created != 1 || len(r.Skipped) != 2 {
+	if r := o.imports(file+long, importer.Import{Checked: true, DryRun: true}); r.Blocked() || r.Created != 1 || len(r.Skipped) != 2 {
 		t.Errorf("checked: %+v", r)
 	}
 	o.expect(file, "weddings import - --dry-run", exitUsage, "--answer mistakes=skip")

@@ -6,18 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 )
 
 func TestVendorsAreDescribed(t *testing.T) {
 	t.Parallel()
 	out := wedsync(t, "integrations", "vendors").out
-	var all []adapter.Description
+	var all []contract.Description
 	if err := json.Unmarshal([]byte(wedsync(t, "integrations", "vendors", "--json").out), &all); err != nil {
 		t.Fatal(err)
 	}
-	if len(all) != len(adapter.Vendors()) {
-		t.Errorf("%d vendors, want %d", len(all), len(adapter.Vendors()))
+	if len(all) != len(contract.Vendors()) {
+		t.Errorf("%d vendors, want %d", len(all), len(contract.Vendors()))
 	}
 	for _, d := range all {
 		if !strings.Contains(out, "\n"+d.Vendor+" ") {
@@ -34,7 +34,7 @@ func TestVendorsAreDescribed(t *testing.T) {
 				t.Errorf("%s does not mention secrets.%s", d.Vendor, f.Name)
 			}
 		}
-		var one adapter.Description
+		var one contract.Description
 		if err := json.Unmarshal([]byte(wedsync(t, "integrations", "vendors", d.Vendor, "--json").out), &one); err != nil || one.Vendor != d.Vendor {
 			t.Errorf("%s by itself: %+v, %v", d.Vendor, one, err)
 		}

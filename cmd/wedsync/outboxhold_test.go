@@ -17,8 +17,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/outbox"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -191,7 +191,7 @@ func TestOutboxGuardHoldsNothingBesideAnOlderNode(t *testing.T) {
 		}
 		return []upgrade.Node{{Name: "elm", Level: upgrade.AfterA141b95b}}
 	}, nil)
-	c.Mirror = func(_ context.Context, w api.Writes) ([]error, error) {
+	c.Mirror = func(_ context.Context, w mirror.Writes) ([]error, error) {
 		noHold.Store(w.NoHold)
 		return nil, nil
 	}

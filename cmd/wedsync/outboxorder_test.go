@@ -12,9 +12,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/outbox"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -63,7 +63,7 @@ func TestOutboxPausesDuringOverloadAndLetsUrgentEventsPass(t *testing.T) {
 		return true, nil
 	}}
 	var writes atomic.Int64
-	mirror := func(context.Context, api.Writes) ([]error, error) {
+	mirror := func(context.Context, mirror.Writes) ([]error, error) {
 		if writes.Add(1) == 1 {
 			return nil, overload
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/simulate"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -104,7 +105,7 @@ func (p *mirroredProduct) wantMails(want map[string]string) {
 
 func (p *mirroredProduct) owesMessages(w *wedding.Wedding) bool {
 	due := !w.Due.IsZero() && w.Due.Sub(p.node.Now()) < 10*time.Second
-	return due || len(w.Notices) > 0 || slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return len(r.Pending) > 0 })
+	return due || len(w.Notices) > 0 || slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return len(r.Pending) > 0 })
 }
 
 func (p *mirroredProduct) get(path string) string {

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 	api "github.com/wedsync/wedsync/edge/client"
 )
 
@@ -17,7 +17,7 @@ func TestWeddingsRemarksAndDeclines(t *testing.T) {
 	o.expect("", "weddings add w5 9 --role violinist --no-notify", exitOK, "Pau is a participant")
 	o.expect("", "weddings confirm w5 9", exitOK, "confirmed")
 	for _, text := range []string{"Is there\na socket?", "And a chair, please"} {
-		reply := wedding.Remark{Person: "supplierId=9", ID: text, Kind: wedding.RemarkReply, Via: "sms", Text: text, At: o.node.Now(), Unclear: true}
+		reply := answers.Remark{Person: "supplierId=9", ID: text, Kind: answers.RemarkReply, Via: "sms", Text: text, At: o.node.Now(), Unclear: true}
 		if err := o.node.System.Weddings().AddRemark(t.Context(), "w5", reply); err != nil {
 			t.Fatal(err)
 		}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/edge/access"
@@ -41,7 +41,7 @@ type backfillSum struct {
 	Sent       int                    `json:"sent"` // deliveries
 	Superseded int                    `json:"superseded"`
 	Dead       int                    `json:"dead"`
-	Events     []actors.BackfillCount `json:"events"`
+	Events     []resend.BackfillCount `json:"events"`
 }
 
 const supersededText = "superseded by a newer update to the same recipient"

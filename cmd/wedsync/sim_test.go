@@ -15,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 )
@@ -22,7 +23,7 @@ import (
 // externalVendors returns the vendors that are external systems.
 func externalVendors(t *testing.T) []string {
 	t.Helper()
-	return slices.DeleteFunc(adapter.Vendors(), func(vendor string) bool {
+	return slices.DeleteFunc(contract.Vendors(), func(vendor string) bool {
 		a, err := adapter.Lookup(vendor)
 		if err != nil {
 			t.Fatal(err)

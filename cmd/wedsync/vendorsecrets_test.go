@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 )
 
@@ -50,7 +51,7 @@ func TestSecretsAreNotSentToAChangedAddress(t *testing.T) {
 			t.Fatal(err)
 		}
 		names := slices.Sorted(maps.Keys(secrets))
-		if !slices.ContainsFunc(vendor.Describe().Secrets, func(f adapter.Field) bool { return !f.Makeable && slices.Contains(names, f.Name) }) {
+		if !slices.ContainsFunc(vendor.Describe().Secrets, func(f contract.Field) bool { return !f.Makeable && slices.Contains(names, f.Name) }) {
 			continue // these secrets only sign requests and are never sent
 		}
 		moved := ports.ReplaceAll(host.ReplaceAll(in.Settings, []byte(addr)), []byte("${1}"+port))

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -109,7 +109,7 @@ func TestWeddingsImportNeedsTheNameOfALegacyEncoding(t *testing.T) {
 		o.expect(file, imports+flag, exitUsage, "is not UTF-8", "windows-1250 reads: Michał", "--encoding")
 		o.expect(file, imports+flag+" --encoding utf-8", exitUsage, "line 2: the file is not utf-8")
 	}
-	if r := o.imports(file, server.Import{Checked: true, Step: "store"}); !r.DryRun || len(r.Layout.Encodings) == 0 {
+	if r := o.imports(file, importer.Import{Checked: true, Step: "store"}); !r.DryRun || len(r.Layout.Encodings) == 0 {
 		t.Errorf("the page's request: %+v", r)
 	}
 	o.expect(file, imports+" --encoding windows-1250", exitOK, "1 created")

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
@@ -29,22 +29,22 @@ func TestActorsPageShowsFailuresAsText(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2027, 6, 12, 16, 0, 0, 0, time.UTC)
 	n := start(t, func(c *api.Config) {
-		c.Actors = func(_ context.Context, _ []string, q actors.ActorQuery) actors.ActorList {
+		c.Actors = func(_ context.Context, _ []string, q observer.ActorQuery) observer.ActorList {
 			if q.Kind == "job" {
-				return actors.ActorList{Items: []actors.ActorStatus{
-					{Node: "e1", Kind: "job", ID: "outbox", State: "restarting", LastPanic: &actors.ActorPanic{Text: "bad row", At: at}},
+				return observer.ActorList{Items: []observer.ActorStatus{
+					{Node: "e1", Kind: "job", ID: "outbox", State: "restarting", LastPanic: &observer.ActorPanic{Text: "bad row", At: at}},
 					{Node: "e1", Kind: "job", ID: "keys-watch", State: "running"},
 				}}
 			}
-			return actors.ActorList{
-				Items: []actors.ActorStatus{
+			return observer.ActorList{
+				Items: []observer.ActorStatus{
 					{Node: "n1", Shard: new(1), Kind: "channel", ID: "<i>a</i>", State: "stuck", Mailbox: 1234, BusyFor: event.Duration(12 * time.Second)},
-					{Node: "n1", Shard: new(2), Kind: "shard", State: "restarting", RestartAt: at, LastPanic: &actors.ActorPanic{Text: "<script>oops", At: at}},
+					{Node: "n1", Shard: new(2), Kind: "shard", State: "restarting", RestartAt: at, LastPanic: &observer.ActorPanic{Text: "<script>oops", At: at}},
 					{Node: "n1", Shard: new(3), Kind: "integration", ID: "crm", State: "backoff", Breaker: "open", NextAttempt: at},
 				},
 				Total:   70,
-				Totals:  []actors.ActorTotal{{Node: "n1", Kind: "channel", Actors: 70, Unhealthy: 3}},
-				Missing: []actors.MissingNode{{Node: "n2", Reason: "it is not reachable"}},
+				Totals:  []observer.ActorTotal{{Node: "n1", Kind: "channel", Actors: 70, Unhealthy: 3}},
+				Missing: []observer.MissingNode{{Node: "n2", Reason: "it is not reachable"}},
 			}
 		}
 	})

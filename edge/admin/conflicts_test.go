@@ -64,7 +64,7 @@ func TestUndoASuppliersCancellation(t *testing.T) {
 	s.book()
 	s.asRosa("wedding.cancelled", "")
 	s.planner.await(annas, "Rosa Müller has cancelled the wedding.", "Undo tells everyone that the wedding takes place.")
-	s.planner.await(weddings, "Rosa Müller has cancelled the wedding.")
+	s.planner.await(stored, "Rosa Müller has cancelled the wedding.")
 	s.planner.get(annas).text().hides(t, "shop-7", "webhook", "s-17")
 
 	form := s.button("undo")
@@ -101,12 +101,12 @@ func TestWrongYearStaysUnderTheOldDateUntilUndone(t *testing.T) {
 	s.planner.await(annas, "Rosa Müller has moved the wedding from "+s.day.Format("Mon 2 Jan"), wrong.Format("Monday 2 January 2006")+" was already in the past")
 	page := s.planner.get(annas)
 	page.hides(t, "Has taken place", `value="problem"`) // dismissing the problem would hide the conflict
-	s.planner.await(weddings, `id="day-`+s.day.Format(time.DateOnly), ">Moved<", "to "+wrong.Format("Monday 2 January 2006")+", 11:30", "may still expect", "looks like a mistake")
+	s.planner.await(stored, `id="day-`+s.day.Format(time.DateOnly), ">Moved<", "to "+wrong.Format("Monday 2 January 2006")+", 11:30", "may still expect", "looks like a mistake")
 
 	s.press("undo").shows(t, "Change undone")
 	s.planner.get(annas).hides(t, "has moved", "in the past", "/undo")
-	s.planner.await(weddings, "15:00 · Old Mill")
-	s.planner.get(weddings).hides(t, ">Moved<")
+	s.planner.await(stored, "15:00 · Old Mill")
+	s.planner.get(stored).hides(t, ">Moved<")
 }
 
 func TestProposalsAreSettledTogetherAndAsShown(t *testing.T) {
@@ -115,7 +115,7 @@ func TestProposalsAreSettledTogetherAndAsShown(t *testing.T) {
 	s.book()
 	s.asRosa("timeline.updated", `"venue":"Tom's \"Barn\" & Bar","guestCount":64,`)
 	s.planner.await(annas, "Rosa Müller proposes Tom", "instead of Old Mill.", "Rosa Müller proposes 64.")
-	s.planner.await(weddings, "instead of Old Mill.")
+	s.planner.await(stored, "instead of Old Mill.")
 	if n := strings.Count(s.planner.get(annas).body, `/accept"`); n != 1 {
 		t.Errorf("one proposal has %d buttons to accept it", n)
 	}
@@ -150,8 +150,8 @@ func TestACancelledBookingNeverLooksConfirmed(t *testing.T) {
 	s.asRosa("booking.cancelled", `"bookingId":"arch",`)
 	s.planner.await(annas, "Rosa Müller may not be coming")
 	s.rosaAnswers("confirmed")
-	s.planner.await(weddings, "Needs you", "1 of 1 confirmed")
-	for _, path := range []string{weddings, annas} {
+	s.planner.await(stored, "Needs you", "1 of 1 confirmed")
+	for _, path := range []string{stored, annas} {
 		s.planner.get(path).hides(t, "Everyone confirmed")
 	}
 
@@ -180,7 +180,7 @@ func TestProblemsAreInPlainWordsAndCanBeDismissed(t *testing.T) {
 	for i := range 101 {
 		s.asRosa("booking.confirmed", fmt.Sprintf(`"bookingId":"b-%d",`, i))
 	}
-	s.planner.await(weddings, "Limit reached", "too many bookings")
+	s.planner.await(stored, "Limit reached", "too many bookings")
 	dismiss("There are too many bookings")
 
 	s.state("w-anna", "api", s.ceremony(3650, "15:00"))

@@ -11,7 +11,7 @@ func TestADamagedWeddingIsListedBesideTheOthers(t *testing.T) {
 	s := startSeason(t)
 	s.book()
 	s.rosaAnswers("confirmed")
-	s.planner.await(weddings, "Everyone confirmed", "1 of 1 person confirmed")
+	s.planner.await(stored, "Everyone confirmed", "1 of 1 person confirmed")
 
 	_, err := s.journal.Weddings().Save(t.Context(), "w-lou", []byte("{"), 0)
 	must(t, err)
@@ -19,8 +19,8 @@ func TestADamagedWeddingIsListedBesideTheOthers(t *testing.T) {
 	must(t, s.journal.Weddings().SaveEntry(t.Context(), "w-lou", entry))
 
 	const finding = "Its saved details are damaged"
-	s.planner.get(weddings).shows(t, "Anna &amp; Jonas", "Lou", finding, "1 of 2 people confirmed")
-	page := s.planner.get(weddings + "?range=attention")
+	s.planner.get(stored).shows(t, "Anna &amp; Jonas", "Lou", finding, "1 of 2 people confirmed")
+	page := s.planner.get(stored + "?range=attention")
 	page.shows(t, "Lou", finding)
 	page.hides(t, "Nothing needs you", "Everyone confirmed", "No suppliers")
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -20,7 +20,7 @@ func TestAPostponementKeepsItsNewDate(t *testing.T) {
 
 	undated := s.planner.post("/admin/wedding/w1/preview", formOf("status", "postponed", "start", ""), htmx()...)
 	s.planner.post("/admin/wedding/w1/save", hiddenInputs(undated), htmx()...)
-	for _, page := range []string{weddings, weddings + "?range=all", weddings + "?range=undated"} {
+	for _, page := range []string{stored, stored + "?range=all", stored + "?range=undated"} {
 		s.planner.await(page, "No date yet", "Ida &amp; Bo", "Postponed")
 	}
 }
@@ -67,7 +67,7 @@ func TestAQuestionIsAnsweredInTheWayThatItCame(t *testing.T) {
 	s.book()
 	s.put("/api/mappings/rosa", `{"pattern":"supplier:dashboard:s-17","targets":[{"integration":"post","recipients":["rosa@example.com"]}]}`)
 	for via, want := range map[string]string{"link": `href="mailto:rosa@example.com?`, "sms": `href="sms:+`, "whatsapp": `href="https://wa.me/`} {
-		s.rosaWrites(wedding.Remark{Kind: wedding.RemarkQuestion, Via: via, Text: "Gate 1&2, by " + via + "?"})
+		s.rosaWrites(answers.Remark{Kind: answers.RemarkQuestion, Via: via, Text: "Gate 1&2, by " + via + "?"})
 		s.planner.await(annas, "Question", want)
 	}
 }

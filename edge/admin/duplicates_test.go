@@ -3,7 +3,8 @@ package admin_test
 import (
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 func TestDeletingATwinOffersTheMerge(t *testing.T) {
@@ -27,9 +28,9 @@ func TestARemovalLeavesARowAndAVacancy(t *testing.T) {
 	s.rosaAnswers("confirmed")
 	s.planner.post(rosa+"/remove", formOf(), htmx()...).shows(t, "no longer works")
 
-	removed := wedding.Participant{Owner: wedding.Owner{wedding.SupplierVar: "s-17"}}
+	removed := team.Participant{Owner: facts.Owner{facts.SupplierVar: "s-17"}}
 	told := annas + "/people/" + removed.RemovedRowID() + "/told"
-	for _, path := range []string{annas, weddings} {
+	for _, path := range []string{annas, stored} {
 		s.planner.await(path, "Rosa Müller", "tel:+491712345678", told, "Nobody has this role any more.")
 	}
 	s.planner.get(annas+"/add?role=florist", htmx()...).shows(t, `value="florist"`)

@@ -24,6 +24,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -62,7 +63,7 @@ type node struct {
 	keys     *access.Keyring
 	people   *access.People
 	ingest   *ingest.Ingest
-	weddings *actors.Weddings
+	stored   *weddings.Client
 	admin    *admin.Admin
 	sim      *vendors.AnySystem
 	later    atomic.Int64 // how far the clock of keys and sessions is ahead, in nanoseconds
@@ -136,7 +137,7 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 	})
 	must(t, err)
 	engine.Start()
-	n.weddings = engine.Weddings()
+	n.stored = engine.Weddings()
 	t.Cleanup(func() { must(t, engine.Stop(context.Background())) })
 	testkit.Eventually(t, "the node to own its shards", func() ([2]int, bool) {
 		held, wanted := engine.Ready()

@@ -23,14 +23,14 @@ func TestPlannerReviewsWeddingsAfterARestore(t *testing.T) {
 	must(t, err)
 	s.book()
 	s.state("w-far", "api", `"coupleName":"Lou & <Sam>",`+s.ceremony(120, "12:00"))
-	s.planner.await(weddings, "2 upcoming weddings need a review", "Needs review", "Recent changes and answers may be missing", "Mark all as reviewed")
+	s.planner.await(stored, "2 upcoming weddings need a review", "Needs review", "Recent changes and answers may be missing", "Mark all as reviewed")
 	page := s.planner.get(annas)
 	page.shows(t, "This page may be out of date", "Needs review", "Mark as reviewed")
 	page.text().hides(t, "could not be read", "unreviewed", "w-anna")
 
 	reader := s.signedIn(t, s.key(t, access.Key{Name: "reader", Scopes: []access.Scope{access.WeddingsRead}}))
-	reader.get(weddings).hides(t, "Mark all as reviewed")
-	for _, path := range []string{annas + "/review", weddings + "/review"} {
+	reader.get(stored).hides(t, "Mark all as reviewed")
+	for _, path := range []string{annas + "/review", stored + "/review"} {
 		if got := reader.post(path, nil, htmx()...); got.status != http.StatusForbidden {
 			t.Errorf("%s without the scope: %d", path, got.status)
 		}
@@ -38,10 +38,10 @@ func TestPlannerReviewsWeddingsAfterARestore(t *testing.T) {
 
 	s.planner.post(annas+"/review", nil, htmx()...).shows(t, "Marked as reviewed")
 	s.planner.get(annas).hides(t, "out of date", "Needs review")
-	s.planner.get(weddings).shows(t, "1 upcoming wedding needs a review", "Lou &amp;")
-	s.planner.get(weddings+"/review", htmx()...).shows(t, "Mark 1 wedding as reviewed?")
-	s.planner.post(weddings+"/review", nil, htmx()...).shows(t, "1 wedding marked as reviewed")
-	s.planner.get(weddings).hides(t, "a review")
+	s.planner.get(stored).shows(t, "1 upcoming wedding needs a review", "Lou &amp;")
+	s.planner.get(stored+"/review", htmx()...).shows(t, "Mark 1 wedding as reviewed?")
+	s.planner.post(stored+"/review", nil, htmx()...).shows(t, "1 wedding marked as reviewed")
+	s.planner.get(stored).hides(t, "a review")
 	if got := s.audited(); !strings.Contains(got, "wedding.review ok, weddings.review ok") {
 		t.Errorf("the audit log has %s", got)
 	}

@@ -54,7 +54,7 @@ func (s *season) state(id, source, fields string) {
 	})
 	must(s.t, err)
 	testkit.EventuallyEqual(s.t, "the wedding to exist", nil, func() error {
-		_, err := s.weddings.Get(s.t.Context(), id)
+		_, err := s.stored.Get(s.t.Context(), id)
 		return err
 	})
 }
@@ -92,9 +92,9 @@ func (s *season) book() {
 }
 
 const (
-	weddings = "/admin/weddings"
-	annas    = "/admin/wedding/w-anna"
-	rosa     = annas + "/people/s-17"
+	stored = "/admin/weddings"
+	annas  = "/admin/wedding/w-anna"
+	rosa   = annas + "/people/s-17"
 )
 
 var (
@@ -111,12 +111,12 @@ func (a response) text() response {
 func TestPlannerSeesOnlyWeddings(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
-	if got := s.planner.get(home); got.header.Get("Location") != weddings {
+	if got := s.planner.get(home); got.header.Get("Location") != stored {
 		t.Errorf("the planner is sent to %q", got.header.Get("Location"))
 	}
-	s.planner.get(weddings).shows(t, "No weddings yet")
+	s.planner.get(stored).shows(t, "No weddings yet")
 	s.book()
-	list := s.planner.get(weddings)
+	list := s.planner.get(stored)
 	list.shows(t, s.day.Format("Monday")+": 1 wedding, 0 of 1 person confirmed", "Rosa Müller", `href="tel:+491712345678"`, "Correct address", "Confirmed by phone")
 	for _, page := range []response{list, s.planner.get(annas)} {
 		page.hides(t, "/admin/suppliers", "/admin/deliveries", "key:mia")
@@ -142,18 +142,18 @@ func TestConfirmByPhoneIsAboutTheFactsShown(t *testing.T) {
 	s.planner.await(annas, "Ceremony 15:00 → 16:00", "By your team")
 	stale := s.planner.post(rosa+"/confirm", form, htmx()...)
 	stale.shows(t, "changed during your call", "16:00", "1 &lt; 2 &amp; =SUM(A1)")
-	s.planner.get(weddings).shows(t, "0 of 1 person confirmed")
+	s.planner.get(stored).shows(t, "0 of 1 person confirmed")
 
 	form.Set("version", formVersion.FindStringSubmatch(stale.body)[1])
 	s.planner.post(rosa+"/confirm", form, htmx()...).shows(t, "Rosa Müller has confirmed")
 	s.planner.get(annas).shows(t, "By phone, noted by mia,", "1 &lt; 2 &amp; =SUM(A1)")
-	list := s.planner.get(weddings)
+	list := s.planner.get(stored)
 	list.shows(t, "1 of 1 person confirmed", "Everyone confirmed")
 	list.hides(t, "Rosa")
 
 	form.Set("answer", "declined")
 	s.planner.post(rosa+"/confirm", form, htmx()...).shows(t, "Rosa Müller cannot make it")
-	s.planner.get(weddings).shows(t, "0 of 1 person confirmed", "Cannot make it")
+	s.planner.get(stored).shows(t, "0 of 1 person confirmed", "Cannot make it")
 }
 
 func TestCorrectAddressAndAskAgain(t *testing.T) {
@@ -192,7 +192,7 @@ func TestConflictsAndUnreadableFacts(t *testing.T) {
 	s.state("w-anna", "webhook:secret-id", `"venue":"Town Hall","endTime":"late"`)
 	s.planner.await(annas, "It is Town Hall according to a supplier’s system, but Old Mill according to your team", "could not be read")
 	s.planner.get(annas).hides(t, "secret-id")
-	s.planner.get(weddings).shows(t, "The details do not agree")
+	s.planner.get(stored).shows(t, "The details do not agree")
 	s.planner.post(annas+"/dismiss", formOf("fact", "place"), htmx()...).shows(t, "Conflict dismissed")
 	s.planner.get(annas).hides(t, "according to")
 	s.signedIn(t, adminKey).get("/admin/channel/couple:updates:w-anna").shows(t, `href="`+annas+`"`)
@@ -203,21 +203,21 @@ func TestWeddingsAreSearchedAndPaged(t *testing.T) {
 	s := startSeason(t)
 	s.state("far", "api", `"coupleName":"Zoë & Tom",`+s.ceremony(60, "15:00"))
 	s.state("open", "api", `"coupleName":"Zoe & Kim"`)
-	s.planner.await(weddings, "No weddings in the next 7 days", "Zoë &amp; Tom")
-	s.planner.await(weddings+"?q=zoe", "Zoë &amp; Tom", "No date yet", "Zoe &amp; Kim")
-	s.planner.get(weddings+"?q=nobody").shows(t, "No couple matches")
-	s.planner.get(weddings+"?range=month").shows(t, "No weddings on these dates")
-	s.planner.get(weddings+"?from="+s.day.AddDate(0, 0, 60).Format(time.DateOnly)).shows(t, "Zoë &amp; Tom")
-	if got := s.planner.get(weddings + "?from=soon"); got.status != http.StatusUnprocessableEntity {
+	s.planner.await(stored, "No weddings in the next 7 days", "Zoë &amp; Tom")
+	s.planner.await(stored+"?q=zoe", "Zoë &amp; Tom", "No date yet", "Zoe &amp; Kim")
+	s.planner.get(stored+"?q=nobody").shows(t, "No couple matches")
+	s.planner.get(stored+"?range=month").shows(t, "No weddings on these dates")
+	s.planner.get(stored+"?from="+s.day.AddDate(0, 0, 60).Format(time.DateOnly)).shows(t, "Zoë &amp; Tom")
+	if got := s.planner.get(stored + "?from=soon"); got.status != http.StatusUnprocessableEntity {
 		t.Errorf("an invalid date: %d", got.status)
 	}
 	for i := range 27 {
 		s.state(fmt.Sprintf("w%02d", i), "api", fmt.Sprintf(`"coupleName":"Couple %02d",`, i)+s.ceremony(0, "15:00"))
 	}
-	s.planner.await(weddings, ": 27 weddings", "Couple 24", "Later weddings")
-	s.planner.get(weddings).hides(t, "Couple 25")
-	s.planner.get(weddings+"?page=2").shows(t, ": 27 weddings", "Couple 26", "Earlier weddings")
-	month := s.planner.get(weddings + "?range=month")
+	s.planner.await(stored, ": 27 weddings", "Couple 24", "Later weddings")
+	s.planner.get(stored).hides(t, "Couple 25")
+	s.planner.get(stored+"?page=2").shows(t, ": 27 weddings", "Couple 26", "Earlier weddings")
+	month := s.planner.get(stored + "?range=month")
 	month.shows(t, "Couple 24", "Later weddings")
 	month.hides(t, "25 weddings") // the day continues on the next page
 }
@@ -232,15 +232,15 @@ func TestABusyWeekShowsItsRowsBeforeItsSums(t *testing.T) {
 		s.state(fmt.Sprintf("w%02d", i), "api", fmt.Sprintf(`"coupleName":"Couple %02d",`, i)+s.ceremony(i/40, "16:00"))
 	}
 	const sums, glance = ": 41 weddings, 0 of 1 person confirmed", "The week has not been checked yet"
-	s.planner.await(weddings+"?sums=1", sums, ": 20 weddings", "page=2&amp;sums=1")
-	s.planner.await(weddings, "Needs you")
-	first := s.planner.get(weddings)
+	s.planner.await(stored+"?sums=1", sums, ": 20 weddings", "page=2&amp;sums=1")
+	s.planner.await(stored, "Needs you")
+	first := s.planner.get(stored)
 	first.shows(t, ": 41 weddings<", ": 20 weddings<", "Cannot make it", "Couple 23", "Later weddings", glance, `?sums=1">Check the whole week`)
 	first.hides(t, "Couple 24", "Long Over")
-	last := s.planner.get(weddings + "?page=9")
+	last := s.planner.get(stored + "?page=9")
 	last.shows(t, "Couple 49", "Couple 59", "Earlier weddings", glance)
 	last.hides(t, "Couple 48", "Needs you", "Later weddings")
-	if checked := s.planner.listen(timeout(t), weddings+"/live").next("weddings", sums); strings.Contains(checked, glance) {
+	if checked := s.planner.listen(timeout(t), stored+"/live").next("weddings", sums); strings.Contains(checked, glance) {
 		t.Errorf("the stream has sent a glance: %s", checked)
 	}
 }

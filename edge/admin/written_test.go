@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 )
 
 func TestAReplyIsMarkedAsReadInAllWeddings(t *testing.T) {
@@ -12,8 +12,8 @@ func TestAReplyIsMarkedAsReadInAllWeddings(t *testing.T) {
 	s := startSeason(t)
 	s.book()
 	write := func(id, text string) {
-		r := wedding.Remark{Person: "supplierId=s-17", ID: text, Kind: wedding.RemarkReply, Text: text, SubjectOnly: true, Unclear: true}
-		must(t, s.weddings.AddRemark(t.Context(), id, r))
+		r := answers.Remark{Person: "supplierId=s-17", ID: text, Kind: answers.RemarkReply, Text: text, SubjectOnly: true, Unclear: true}
+		must(t, s.stored.AddRemark(t.Context(), id, r))
 	}
 	for _, id := range []string{"w-uma", "w-zoe"} {
 		s.send(http.MethodPatch, "/api/weddings/"+id, `{"couple":"`+id+`"}`)

@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
@@ -39,8 +39,8 @@ func (a *API) masterKey(ctx context.Context, _ *struct{}) (*body[registry.Master
 	return &body[registry.MasterKeys]{all}, err
 }
 
-func (a *API) vendors(context.Context, *struct{}) (*body[page[adapter.Description]], error) {
-	return listed(lists.Map(adapter.Vendors(), a.describe), ""), nil
+func (a *API) vendors(context.Context, *struct{}) (*body[page[contract.Description]], error) {
+	return listed(lists.Map(contract.Vendors(), a.describe), ""), nil
 }
 
 func problems(context.Context, *struct{}) (*body[page[problem.Kind]], error) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -32,15 +32,15 @@ func (a *API) routeActors(r router) {
 }
 
 // Actors returns the actors of all nodes, worst first (actors).
-func (l Local) Actors(ctx context.Context, filter ActorFilter) (actors.ActorList, error) {
+func (l Local) Actors(ctx context.Context, filter ActorFilter) (observer.ActorList, error) {
 	return bodyOf(call(ctx, l, "actors", l.api.listActors, &filter))
 }
 
-func (a *API) listActors(ctx context.Context, in *ActorFilter) (*body[actors.ActorList], error) {
+func (a *API) listActors(ctx context.Context, in *ActorFilter) (*body[observer.ActorList], error) {
 	if err := requireAllOwners(ctx, "the list of actors covers all owners and channels"); err != nil {
 		return nil, err
 	}
-	q := actors.ActorQuery{Kind: in.Kind, ID: in.ID, Limit: in.Limit}
+	q := observer.ActorQuery{Kind: in.Kind, ID: in.ID, Limit: in.Limit}
 	if in.Shard != "" {
 		shard, err := strconv.Atoi(in.Shard)
 		if shards := a.cfg.History.Shards(); err != nil || shard < 0 || shard >= shards {
@@ -57,11 +57,11 @@ func (a *API) listActors(ctx context.Context, in *ActorFilter) (*body[actors.Act
 	actorNodes, jobNodes := in.selected(nodes), in.selected(a.withAllMembers(nodes))
 	switch q.Kind {
 	case "":
-		return &body[actors.ActorList]{a.actorsAndPanickedJobs(ctx, actorNodes, jobNodes, q)}, nil
+		return &body[observer.ActorList]{a.actorsAndPanickedJobs(ctx, actorNodes, jobNodes, q)}, nil
 	case jobKind:
-		return &body[actors.ActorList]{a.cfg.Actors(ctx, jobNodes, q)}, nil
+		return &body[observer.ActorList]{a.cfg.Actors(ctx, jobNodes, q)}, nil
 	default:
-		return &body[actors.ActorList]{a.cfg.Actors(ctx, actorNodes, q)}, nil
+		return &body[observer.ActorList]{a.cfg.Actors(ctx, actorNodes, q)}, nil
 	}
 }
 
@@ -71,15 +71,15 @@ func (f *ActorFilter) selected(nodes []string) []string {
 }
 
 // actorsAndPanickedJobs asks for both lists concurrently, so that a node that hangs delays the result only once.
-func (a *API) actorsAndPanickedJobs(ctx context.Context, actorNodes, jobNodes []string, q actors.ActorQuery) actors.ActorList {
+func (a *API) actorsAndPanickedJobs(ctx context.Context, actorNodes, jobNodes []string, q observer.ActorQuery) observer.ActorList {
 	jobQuery := q
 	jobQuery.Kind = jobKind
-	var jobs actors.ActorList
+	var jobs observer.ActorList
 	var asking sync.WaitGroup
 	asking.Go(func() { jobs = a.cfg.Actors(ctx, jobNodes, jobQuery) })
 	list := a.cfg.Actors(ctx, actorNodes, q)
 	asking.Wait()
-	list.PanickedJobs = slices.DeleteFunc(jobs.Items, func(s actors.ActorStatus) bool { return s.LastPanic == nil })
+	list.PanickedJobs = slices.DeleteFunc(jobs.Items, func(s observer.ActorStatus) bool { return s.LastPanic == nil })
 	return list
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
@@ -25,9 +25,9 @@ func TestListActors(t *testing.T) {
 			{Name: "e1", Roles: cluster.Edge, State: cluster.Up},
 		}
 		c.History = manyHeld{c.History, 8, []journal.CoreNode{{Name: "n1"}, {Name: "lost"}}, errors.New("the log has no leader")}
-		c.Actors = func(_ context.Context, nodes []string, q actors.ActorQuery) actors.ActorList { // echoes its arguments
+		c.Actors = func(_ context.Context, nodes []string, q observer.ActorQuery) observer.ActorList { // echoes its arguments
 			query, _ := json.Marshal(q)
-			return actors.ActorList{Items: []actors.ActorStatus{{ID: fmt.Sprintf("%v %s", nodes, query)}}}
+			return observer.ActorList{Items: []observer.ActorStatus{{ID: fmt.Sprintf("%v %s", nodes, query)}}}
 		}
 	})
 	for query, want := range map[string]string{
@@ -37,7 +37,7 @@ func TestListActors(t *testing.T) {
 		"?node=e1":   `[] {"limit":50}`,
 		"?node=n2&shard=0&kind=channel&id=a:b&limit=500": `[n2] {"shard":0,"kind":"channel","id":"a:b","limit":500}`,
 	} {
-		if got := into[actors.ActorList](t, n.do(t, "GET", "/api/actors"+query, "")).Items[0].ID; got != want {
+		if got := into[observer.ActorList](t, n.do(t, "GET", "/api/actors"+query, "")).Items[0].ID; got != want {
 			t.Errorf("%q asks for %s, want %s", query, got, want)
 		}
 	}

@@ -12,10 +12,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
@@ -52,10 +55,10 @@ func TestEveryAcceptedAddressCanBeCorrectedMarkedExportedAndErased(t *testing.T)
 		"o'neil+fest@Torten.example", "zoë@bücher.example", "Ida Berg <ida@xn--mller-kva.example>", `"eva maria"@hof.example`,
 		"+49 (0)152 2881-7386", "+44 07700 900461", "+39 06 6988 4857", "+1 (202) 555-0143", "FR.13491208655302741918", "#blüten-2027", "C024BE91L7",
 	}
-	for _, vendor := range adapter.Vendors() {
+	for _, vendor := range contract.Vendors() {
 		a, err := adapter.Lookup(vendor)
 		must(t, err)
-		addresser, ok := a.(adapter.Addresser)
+		addresser, ok := a.(contract.Addresser)
 		if !ok {
 			continue
 		}
@@ -83,7 +86,7 @@ func (s slackBot) Integration(id string) (event.Integration, event.Secrets) {
 }
 
 // followAddress takes a new supplier's address from a correction to an erasure.
-func (d *plannerDesk) followAddress(vendor string, reach adapter.Reach, id, address string) {
+func (d *plannerDesk) followAddress(vendor string, reach contract.Reach, id, address string) {
 	t, name := d.t, "Name of "+id
 	t.Helper()
 	slack, ownIntegration := d.vendors.Lookup(vendor).(*vendors.Slack)
@@ -94,9 +97,9 @@ func (d *plannerDesk) followAddress(vendor string, reach adapter.Reach, id, addr
 	d.join(t, "w"+id, id, `{"name":"`+name+`"}`)
 	quoted, err := json.Marshal(address)
 	must(t, err)
-	row := into[wedding.Row](t, d.act("PUT", "weddings/w"+id+"/recipients/"+id+"/address", `{"address":`+string(quoted)+`}`))
+	row := into[messaging.Row](t, d.act("PUT", "weddings/w"+id+"/recipients/"+id+"/address", `{"address":`+string(quoted)+`}`))
 	must(t, d.weddings.MarkUnreachable(t.Context(), reach.Kind, address, event.ReasonBounced))
-	d.awaitRow("w"+id, id, wedding.Unreachable)
+	d.awaitRow("w"+id, id, tracking.Unreachable)
 
 	person := `{"person":` + string(quoted) + `}`
 	if data := string(into[struct{ Data json.RawMessage }](t, d.act("POST", "people/data", person)).Data); !strings.Contains(data, name) {
@@ -109,7 +112,7 @@ func (d *plannerDesk) followAddress(vendor string, reach adapter.Reach, id, addr
 	}
 	after := fmt.Sprint(into[api.Recipients](t, d.act("GET", "weddings/w"+id+"/recipients", "")).Items)
 	if !ownIntegration { // the contact is gone, so a new one shows whether the mark is
-		after += fmt.Sprint(into[actors.Contact](t, d.act("POST", "contacts", `{"owner":{"supplierId":"new-`+id+`"},"addresses":[{"address":`+string(quoted)+`}]}`)))
+		after += fmt.Sprint(into[contacts.Contact](t, d.act("POST", "contacts", `{"owner":{"supplierId":"new-`+id+`"},"addresses":[{"address":`+string(quoted)+`}]}`)))
 	}
 	if strings.Contains(after, name) || strings.Contains(after, event.ReasonBounced) {
 		t.Errorf("after erasing %s, the rows are %s", address, after)

@@ -9,13 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -41,11 +42,11 @@ func twoAgencies(t *testing.T) (n *node, keys map[string]string, spare string) {
 		into[wedding.View](t, n.do(t, "PUT", "/api/weddings/"+day+"/agency", `{"agency":"`+agency+`"}`))
 		n.join(t, day, "kim", `{"name":"Kim"}`)
 		n.patch(t, day, fmt.Sprintf(`{"couple":"Ada & %s","start":%q}`, agency, time.Now().UTC().AddDate(0, 0, 1).Format(time.DateOnly)), own...)
-		into[api.Participant](t, n.do(t, "PUT", "/api/weddings/"+day+"/participants/"+agency, `{"owner":{"supplierId":"1"}}`, own...))
+		into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/"+day+"/participants/"+agency, `{"owner":{"supplierId":"1"}}`, own...))
 		for _, item := range []string{"set-up", "pack-up"} {
 			into[api.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+day+"/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+agency+`"]}`, own...))
 		}
-		into[actors.Contact](t, n.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"1"},"name":"`+agency+`"}`, own...))
+		into[contacts.Contact](t, n.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"1"},"name":"`+agency+`"}`, own...))
 		n.engine.healths = append(n.engine.healths, event.Health{Integration: agency + "-crm", State: event.Healthy})
 		for j := range 2 {
 			must(t, n.journal.AddDeadLetter(t.Context(), &event.DeadLetter{
@@ -174,7 +175,7 @@ func TestAnAgencyHasItsOwnIDs(t *testing.T) {
 		`{"owner":{"supplierId":"stranger"}}`:      "agency.alpha.stranger",
 		`{"owner":{"supplierId":"agency.beta.1"}}`: "agency.alpha.agency.beta.1",
 	} {
-		if p := into[api.Participant](t, n.do(t, "PUT", "/api/weddings/8/participants/x", body, as(keys["alpha"])...)); p.Owner["supplierId"] != want {
+		if p := into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/8/participants/x", body, as(keys["alpha"])...)); p.Owner["supplierId"] != want {
 			t.Errorf("%s adds %v, want %s", body, p.Owner, want)
 		}
 	}
@@ -217,7 +218,7 @@ func TestAnAgencysIDsOutlastTheProducts(t *testing.T) {
 	n.patch(t, "42", `{"couple":"Her own","start":"2031-06-12"}`, alpha...)
 	wantSupplier := func(path, want string) {
 		t.Helper()
-		if p := into[api.Participant](t, n.do(t, "PUT", "/api/weddings/"+path, `{"name":"Flora"}`, alpha...)); p.Owner["supplierId"] != want {
+		if p := into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/"+path, `{"name":"Flora"}`, alpha...)); p.Owner["supplierId"] != want {
 			t.Errorf("%s is %v, want %s", path, p.Owner, want)
 		}
 	}

@@ -7,9 +7,11 @@ import (
 	"maps"
 	"net/http"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -36,7 +38,7 @@ func requirePlanner(ctx context.Context, what string) error {
 }
 
 // weddings returns the client whose lists have only the weddings of the caller's agency, if it is one.
-func (a *API) weddings(ctx context.Context) *actors.Weddings {
+func (a *API) weddings(ctx context.Context) *weddings.Client {
 	return a.cfg.Weddings.For(callerOf(ctx).Agency())
 }
 
@@ -48,7 +50,7 @@ func (a *API) scopeWedding(ctx context.Context, id *string) error {
 		return nil
 	}
 	_, _, err := a.findWedding(ctx, *id)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		*id = own
 		return nil
 	}
@@ -70,7 +72,7 @@ func (a *API) resolveWedding(ctx context.Context, id *string, kind event.IDKind)
 				return err
 			}
 			return weddingid.Ambiguous(*id, own, weddingid.Of(given))
-		case !errors.Is(err, wedding.ErrNotFound):
+		case !errors.Is(err, facts.ErrNotFound):
 			return err
 		}
 	}
@@ -110,7 +112,7 @@ func mayCreateWedding(c *access.Caller, id string) bool {
 // resolveOwner returns the supplier whom the caller means by a participant. named reports whether the request has an owner.
 // An agency means one of the product's suppliers only if she is that participant already, or if it names her as the owner
 // and she works or has worked on one of its weddings.
-func (a *API) resolveOwner(ctx context.Context, w *wedding.Wedding, p *wedding.Participant, named bool) (wedding.Owner, error) {
+func (a *API) resolveOwner(ctx context.Context, w *wedding.Wedding, p *team.Participant, named bool) (facts.Owner, error) {
 	agency, owner, present := callerOf(ctx).Agency(), p.Owner, w.ParticipantByID(p.ID)
 	agencysOwn := present != nil && event.AgencyOf(present.Owner) != ""
 	switch {
@@ -132,7 +134,7 @@ func (a *API) resolveOwner(ctx context.Context, w *wedding.Wedding, p *wedding.P
 }
 
 // ownedBy returns an owner with an agency's form of each ID.
-func ownedBy(agency string, owner wedding.Owner) wedding.Owner {
+func ownedBy(agency string, owner facts.Owner) facts.Owner {
 	owner = maps.Clone(owner)
 	for name, id := range owner {
 		owner[name] = event.AgencyID(agency, id)

@@ -9,8 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
@@ -20,13 +21,13 @@ const agencyTimeout = time.Hour
 
 // agencyData is everything that belongs to an agency.
 type agencyData struct {
-	Agency       Agency           `json:"settings"`
-	WeddingIDs   []string         `json:"weddingIds,omitempty"`
-	Weddings     []dataOf         `json:"weddings,omitempty" doc:"Only in an export."`
-	Contacts     []actors.Contact `json:"contacts,omitempty"`
-	Integrations []integration    `json:"integrations,omitempty" doc:"Its own and those of its contacts, without secrets."`
-	Mappings     []mapping        `json:"mappings,omitempty"`
-	Keys         []access.Key     `json:"keys,omitempty" doc:"Its API keys and people."`
+	Agency       Agency             `json:"settings"`
+	WeddingIDs   []string           `json:"weddingIds,omitempty"`
+	Weddings     []dataOf           `json:"weddings,omitempty" doc:"Only in an export."`
+	Contacts     []contacts.Contact `json:"contacts,omitempty"`
+	Integrations []integration      `json:"integrations,omitempty" doc:"Its own and those of its contacts, without secrets."`
+	Mappings     []mapping          `json:"mappings,omitempty"`
+	Keys         []access.Key       `json:"keys,omitempty" doc:"Its API keys and people."`
 
 	Data map[string][]json.RawMessage `json:"data,omitempty" doc:"Only in an export: everything that it holds in the log and the portal, by the kinds of a wedding's export. That includes answers, comments, and the events of deleted weddings."`
 }
@@ -47,7 +48,7 @@ func (a *API) findAgencyData(ctx context.Context, id string) (out agencyData, er
 		return out, err
 	}
 	other := func(owner map[string]string) bool { return !agencyHolds(id, owner, "") }
-	out.Contacts = slices.DeleteFunc(a.cfg.Contacts.List(actors.ContactEditor{}, actors.ContactQuery{}), func(c actors.Contact) bool { return other(c.Owner) })
+	out.Contacts = slices.DeleteFunc(a.cfg.Contacts.List(contacts.Editor{}, contacts.Query{}), func(c contacts.Contact) bool { return other(c.Owner) })
 	out.Keys = slices.DeleteFunc(a.cfg.Keys.Keys(callerOf(ctx).Caller), func(k access.Key) bool { return other(k.Owner) })
 	for _, in := range a.cfg.Integrations.Integrations() {
 		if e, ok := a.registry.Lookup(in.ID); ok && agencyHolds(id, in.Owner, in.ChargedTo) {
@@ -87,7 +88,7 @@ func (a *API) searchAgency(ctx context.Context, agency string, found func(kind s
 	if err := a.searchPortal(ctx, subjects{event.AgencySubject(agency)}, &ofWedding{}, remove, found); err != nil {
 		return err
 	}
-	_, _, err := a.cfg.Engine.Erase(ctx, actors.Erase{Agency: agency, Only: !remove, Records: a.cfg.Analytics() == nil, Found: found})
+	_, _, err := a.cfg.Engine.Erase(ctx, erasure.Erase{Agency: agency, Only: !remove, Records: a.cfg.Analytics() == nil, Found: found})
 	return err
 }
 
@@ -95,7 +96,7 @@ func (a *API) exportAgency(ctx context.Context, in *agencyInput) (*body[agencyDa
 	out, err := a.findAgencyData(ctx, in.ID)
 	for i := 0; i < len(out.WeddingIDs) && err == nil; i++ {
 		var data dataOf
-		data, err = bodyOf(a.export(ctx, actors.Erase{Wedding: out.WeddingIDs[i]}))
+		data, err = bodyOf(a.export(ctx, erasure.Erase{Wedding: out.WeddingIDs[i]}))
 		out.Weddings = append(out.Weddings, data)
 	}
 	if err == nil {
@@ -144,7 +145,7 @@ func (a *API) revokeAgencyKeys(ctx context.Context, data agencyData) (err error)
 
 func (a *API) eraseAgencyWeddings(ctx context.Context, data agencyData) (err error) {
 	for _, id := range data.WeddingIDs {
-		err = errors.Join(err, errOf(a.erase(ctx, actors.Erase{Wedding: id})))
+		err = errors.Join(err, errOf(a.erase(ctx, erasure.Erase{Wedding: id})))
 	}
 	return err
 }
@@ -161,7 +162,7 @@ func (a *API) removeAgencyConfig(ctx context.Context, data agencyData) (err erro
 		}
 	}
 	for _, c := range data.Contacts {
-		note(a.cfg.Contacts.Remove(ctx, actors.ContactEditor{}, c.ID))
+		note(a.cfg.Contacts.Remove(ctx, contacts.Editor{}, c.ID))
 	}
 	for _, m := range data.Mappings {
 		note(a.cfg.Mappings.DeleteMapping(ctx, m.ID))

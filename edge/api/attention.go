@@ -3,14 +3,14 @@ package api
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
 // Attention lists the weddings that need the planner.
 type Attention struct {
-	Items []*wedding.Readiness `json:"items" nullable:"false" doc:"In order of date. Their problems are only those that need the planner."`
-	More  bool                 `json:"more,omitempty" doc:"Later weddings may need her too."`
+	Items []*readiness.Readiness `json:"items" nullable:"false" doc:"In order of date. Their problems are only those that need the planner."`
+	More  bool                   `json:"more,omitempty" doc:"Later weddings may need her too."`
 }
 
 type attentionInput struct {
@@ -24,7 +24,7 @@ func (a *API) routeAttention(r router) {
 }
 
 func (a *API) getAttention(ctx context.Context, in *attentionInput) (*body[Attention], error) {
-	out := Attention{Items: []*wedding.Readiness{}}
+	out := Attention{Items: []*readiness.Readiness{}}
 	if err := requirePlanner(ctx, plannersOnly); err != nil || a.cfg.Weddings == nil {
 		return &body[Attention]{out}, err
 	}

@@ -10,8 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api/internal/period"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -32,7 +33,7 @@ type backfilled struct {
 	Run   string    `json:"run"`
 	Since time.Time `json:"since"`
 	Until time.Time `json:"until"`
-	actors.BackfillPart
+	resend.BackfillPart
 }
 
 func (a *API) routeBackfill(r router) {
@@ -65,10 +66,10 @@ func (a *API) backfill(ctx context.Context, in *backfillInput) (_ *body[backfill
 	if out.Since.IsZero() || !out.Since.Before(out.Until) {
 		return nil, problem.New(problem.FieldInvalid, "since %.40q must be earlier than until; use a duration such as 24h, or an earlier time", in.Body.Since)
 	}
-	out.BackfillPart, err = a.cfg.Engine.Backfill(ctx, in.ID, actors.Backfill{
+	out.BackfillPart, err = a.cfg.Engine.Backfill(ctx, in.ID, resend.Backfill{
 		Run: out.Run, Since: out.Since, Until: out.Until, After: in.Body.After, DryRun: in.Body.DryRun,
 	})
-	if errors.Is(err, actors.ErrPassedOver) {
+	if errors.Is(err, submit.ErrPassedOver) {
 		return nil, problem.New(problem.IntegrationDisabled, "enable the integration first").Because(err)
 	}
 	return &body[backfilled]{out}, err

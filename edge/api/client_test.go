@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -64,7 +64,7 @@ func TestGoClient(t *testing.T) {
 	if err != nil || len(done.Channels) != 2 || !done.Channels[0].Duplicate || n.appended(t) != 2 {
 		t.Errorf("published although two answers were lost: %+v, %v; %d events", done, err, n.appended(t))
 	}
-	n.engine.progress = []actors.Progress{{ID: "dlv_1", Integration: "studio", Outcome: event.Delivered, LastError: &event.Attempt{Status: 503, Duration: event.Duration(time.Second)}}}
+	n.engine.progress = []status.Progress{{ID: "dlv_1", Integration: "studio", Outcome: event.Delivered, LastError: &event.Attempt{Status: 503, Duration: event.Duration(time.Second)}}}
 	progress, err := c.Progress(t.Context(), done.ID, time.Minute)
 	if err != nil || !progress.Settled || len(progress.Deliveries) != 2 || progress.Deliveries[0].LastError.Status != 503 {
 		t.Errorf("%+v, %v", progress, err)
@@ -109,7 +109,7 @@ func TestJavaScriptClient(t *testing.T) {
 	testkit.Integration(t)
 	testkit.Need(t, testkit.NodeJS)
 	n := start(t, nil)
-	n.engine.progress = []actors.Progress{{ID: "dlv_1", Integration: "studio", Outcome: event.Delivered}}
+	n.engine.progress = []status.Progress{{ID: "dlv_1", Integration: "studio", Outcome: event.Delivered}}
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "client.test.js")
 	cmd.Dir = filepath.Join("..", "client", "js")
 	cmd.Env = append(os.Environ(), "WEDSYNC_URL="+unsteady(t, n, 2).URL, "WEDSYNC_KEY="+apiKey+"\n")

@@ -14,8 +14,16 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/mailbox"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
@@ -137,11 +145,11 @@ type (
 	// Follower finds events and reports the status of their deliveries.
 	Follower interface {
 		FindEvent(ctx context.Context, id, pattern string) ([]*event.Event, error)
-		Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]actors.Progress, error)
+		Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]status.Progress, error)
 	}
 	// Backfiller resends past events from the log.
 	Backfiller interface {
-		Backfill(ctx context.Context, id string, b actors.Backfill) (actors.BackfillPart, error)
+		Backfill(ctx context.Context, id string, b resend.Backfill) (resend.BackfillPart, error)
 	}
 	// Profiles syncs client profiles to vendors.
 	Profiles interface {
@@ -150,7 +158,7 @@ type (
 	}
 	// Eraser removes the data of a couple or a person from the log.
 	Eraser interface {
-		Erase(ctx context.Context, what actors.Erase) (removed, left journal.Erased, err error)
+		Erase(ctx context.Context, what erasure.Erase) (removed, left journal.Erased, err error)
 	}
 	// Commands are the admin actions that the engine supports.
 	Commands interface {
@@ -162,8 +170,8 @@ type (
 	}
 	// Previews computes deliveries without sending or storing anything.
 	Previews interface {
-		Preview(ev *event.Event, id string) (actors.Preview, error)
-		Compare(ctx context.Context, m event.Mapping, events []*event.Event) (actors.Comparison, error)
+		Preview(ev *event.Event, id string) (routing.Preview, error)
+		Compare(ctx context.Context, m event.Mapping, events []*event.Event) (routing.Comparison, error)
 	}
 	// Analytics queries delivery history. [*analytics.Store] implements it.
 	Analytics interface {
@@ -238,10 +246,10 @@ type Config struct {
 	Answers      Answers // stores responses to requests with an idempotency key
 	// Weddings reads and changes weddings. The default is [actors.System.Weddings] if Engine has that method,
 	// and otherwise there are none.
-	Weddings *actors.Weddings
+	Weddings *weddings.Client
 	// Contacts reads and changes contacts. The default is [actors.System.Contacts] if Engine has that method, and
 	// otherwise uses the registry that is Integrations, Controls or Mappings.
-	Contacts *actors.Contacts
+	Contacts *contacts.Service
 	// Outbox gives access to the product's mirrored tables. Optional.
 	Outbox mirror.Outbox
 	// Country is the ISO 3166 code for phone numbers that have no country code. If it is empty, they are rejected.
@@ -253,9 +261,9 @@ type Config struct {
 	Drain func(ctx context.Context) error
 	// Actors lists the actors of the named nodes, as [actors.System.Actors] does. Optional: by default, the list is
 	// empty.
-	Actors func(ctx context.Context, nodes []string, q actors.ActorQuery) actors.ActorList
+	Actors func(ctx context.Context, nodes []string, q observer.ActorQuery) observer.ActorList
 	// TestMailbox is [actors.System.TestMailbox]. Optional.
-	TestMailbox func(ctx context.Context, id string) (actors.RoundTrip, error)
+	TestMailbox func(ctx context.Context, id string) (mailbox.RoundTrip, error)
 	// Troubles returns why components are unhealthy, by node and component, as /readyz reports it. It
 	// includes every node that responds. Optional.
 	Troubles func(ctx context.Context) map[string]map[string]string
@@ -297,7 +305,7 @@ func (c Config) WithDefaults() Config {
 	c.Limits.Timeout = cmp.Or(c.Limits.Timeout, event.Duration(30*time.Second))
 	c.Limits.ParkLimit = cmp.Or(c.Limits.ParkLimit, event.Duration(48*time.Hour))
 	c.Limits.WebhooksPerHour = cmp.Or(c.Limits.WebhooksPerHour, 1000)
-	if system, ok := c.Engine.(interface{ Weddings() *actors.Weddings }); ok && c.Weddings == nil {
+	if system, ok := c.Engine.(interface{ Weddings() *weddings.Client }); ok && c.Weddings == nil {
 		c.Weddings = system.Weddings()
 	}
 	if c.Contacts == nil {
@@ -310,8 +318,8 @@ func (c Config) WithDefaults() Config {
 		c.Throttle = func(string, int) error { return nil }
 	}
 	if c.Actors == nil {
-		c.Actors = func(context.Context, []string, actors.ActorQuery) actors.ActorList {
-			return actors.ActorList{Items: []actors.ActorStatus{}, Totals: []actors.ActorTotal{}, Missing: []actors.MissingNode{}}
+		c.Actors = func(context.Context, []string, observer.ActorQuery) observer.ActorList {
+			return observer.ActorList{Items: []observer.ActorStatus{}, Totals: []observer.ActorTotal{}, Missing: []observer.MissingNode{}}
 		}
 	}
 	if c.Analytics == nil {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -62,22 +62,22 @@ func TestContactsOfEarlierReleasesAreAdopted(t *testing.T) {
 	route("map_admins4", "6", "int_d", func(m *event.Mapping) { m.When = "payload.guestCount > 100" })
 	route("map_admins5", "6", "int_d", func(m *event.Mapping) { m.Types = nil })
 
-	contacts := actors.NewContacts(d.registry, d.weddings)
+	people := contacts.New(d.registry, d.weddings)
 	adopt := func(want int) {
 		t.Helper()
 		before := d.routing()
-		if got, err := contacts.Adopt(t.Context(), config); got != want || err != nil || d.routing() != before {
+		if got, err := people.Adopt(t.Context(), config); got != want || err != nil || d.routing() != before {
 			t.Errorf("adopted %d, %v; want %d and no other change", got, err, want)
 		}
 		for _, m := range d.registry.Mappings() {
-			if admins := strings.HasPrefix(m.ID, "map_admins") || m.Pattern == "office:news"; admins != (contacts.OfMapping(&m) == "") {
-				t.Errorf("%s belongs to %q", m.ID, contacts.OfMapping(&m))
+			if admins := strings.HasPrefix(m.ID, "map_admins") || m.Pattern == "office:news"; admins != (people.OfMapping(&m) == "") {
+				t.Errorf("%s belongs to %q", m.ID, people.OfMapping(&m))
 			}
 		}
 	}
 	adopt(3)
 	d.wantAddresses("1", "email:rosa@fiori.example, sms:+39 333 1234567") // the order that reminders had
-	florist, photographer := contacts.Of(actors.ContactEditor{}, supplier("1")), contacts.Of(actors.ContactEditor{}, supplier("3"))
+	florist, photographer := people.Of(contacts.Editor{}, supplier("1")), people.Of(contacts.Editor{}, supplier("3"))
 	if florist.Name != "Fiori Rossi" || florist.Language != "it" || florist.TimeZone != "Europe/Rome" || florist.QuietHours.From != "20:00" ||
 		!florist.Addresses[0].Verified || !photographer.Addresses[0].Managed || photographer.Addresses[0].Verified {
 		t.Errorf("%+v\n%+v", florist, photographer)
@@ -105,7 +105,7 @@ func TestCreatingAContactCompletesAnEarlierReleasesAttempt(t *testing.T) {
 		ID: "int_ztc2hltznzcs6vct", Vendor: "email", Account: "mail", Owner: supplier("3"), Settings: json.RawMessage(`{"to":"foto@licht.example"}`),
 	})
 	must(t, err)
-	into[actors.Contact](t, d.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"3"},"addresses":[{"address":"Foto@licht.example"}]}`))
+	into[contacts.Contact](t, d.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"3"},"addresses":[{"address":"Foto@licht.example"}]}`))
 	d.wantAddresses("3", "email:foto@licht.example")
 	d.join(t, "c1", "3", `{}`)
 	d.patch(t, "c1", `{"start":"`+inDays(3)+`"}`)

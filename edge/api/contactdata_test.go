@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 )
 
 func TestErasureAndExportCoverContacts(t *testing.T) {
@@ -20,7 +20,7 @@ func TestErasureAndExportCoverContacts(t *testing.T) {
 		`{"owner":{"coupleId":"k9"},"name":"Ida & Ben","addresses":[{"address":"ida@paar.example"}]}`,
 		`{"owner":{"supplierId":"k9"},"name":"Namesake"}`,
 	} {
-		into[actors.Contact](t, d.do(t, "POST", "/api/contacts", body))
+		into[contacts.Contact](t, d.do(t, "POST", "/api/contacts", body))
 	}
 	for _, c := range []struct{ path, person, has, lacks string }{
 		{"people", "+43 (0)664 123 45 67", "Jörg joerg@blasmusik.example", "Torten"},

@@ -6,16 +6,13 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 )
-
-// ContactChange lists the fields of a contact to change. An empty value clears a field.
-type ContactChange = resource.ContactChange
 
 type listContactsInput struct {
 	Query string `query:"q" maxLength:"254" doc:"Words from the name, role, owner or addresses, or one address in any spelling. Case and accents are ignored."`
@@ -36,7 +33,7 @@ type deleteContactInput struct {
 type changeContactInput struct {
 	ID      string `path:"id" doc:"The contact."`
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to change."`
-	Body    ContactChange
+	Body    resource.ContactChange
 }
 
 func (a *API) routeContacts(r router) {
@@ -58,23 +55,23 @@ func (a *API) routeContacts(r router) {
 }
 
 // defaultContacts returns the default of Config.Contacts, or nil if there is none.
-func (c *Config) defaultContacts() *actors.Contacts {
-	if system, ok := c.Engine.(interface{ Contacts() *actors.Contacts }); ok {
+func (c *Config) defaultContacts() *contacts.Service {
+	if system, ok := c.Engine.(interface{ Contacts() *contacts.Service }); ok {
 		return system.Contacts()
 	}
 	for _, store := range []any{c.Integrations, c.Controls, c.Mappings} {
 		if r, ok := store.(*registry.Registry); ok {
-			return actors.NewContacts(r, c.Weddings)
+			return contacts.New(r, c.Weddings)
 		}
 	}
 	return nil
 }
 
 // editor describes the caller to the contacts. detail explains their writes in the audit log.
-func (a *API) editor(ctx context.Context, detail string) actors.ContactEditor {
+func (a *API) editor(ctx context.Context, detail string) contacts.Editor {
 	c := callerOf(ctx).Caller
 	s := a.SettingsOf(c.Agency())
-	return actors.ContactEditor{
+	return contacts.Editor{
 		Rights: c, Agency: c.Agency(), Accounts: s.Accounts, Channels: a.cfg.Portal.Channels, Country: s.Country,
 		Audit: func(action, id string, of *event.Integration, err error) {
 			a.audit(ctx, auditedOwner(of.Owner, of.ChargedTo), action, id, detail, err)
@@ -82,8 +79,8 @@ func (a *API) editor(ctx context.Context, detail string) actors.ContactEditor {
 	}
 }
 
-func (a *API) listContacts(ctx context.Context, in *listContactsInput) (*body[page[actors.Contact]], error) {
-	q := actors.ContactQuery{Text: in.Query, Owner: map[string]string{}, After: in.After, Limit: in.Limit + 1}
+func (a *API) listContacts(ctx context.Context, in *listContactsInput) (*body[page[contacts.Contact]], error) {
+	q := contacts.Query{Text: in.Query, Owner: map[string]string{}, After: in.After, Limit: in.Limit + 1}
 	for pair := range strings.FieldsFuncSeq(in.Owner, func(r rune) bool { return r == ',' }) {
 		name, value, _ := strings.Cut(pair, "=")
 		q.Owner[name] = value
@@ -91,28 +88,28 @@ func (a *API) listContacts(ctx context.Context, in *listContactsInput) (*body[pa
 	if err := a.cfg.Contacts.CheckOwner(q.Owner); err != nil {
 		return nil, err
 	}
-	return listed(paginate(a.cfg.Contacts.List(a.editor(ctx, ""), q), "", in.Limit, func(c actors.Contact) string { return c.ID })), nil
+	return listed(paginate(a.cfg.Contacts.List(a.editor(ctx, ""), q), "", in.Limit, func(c contacts.Contact) string { return c.ID })), nil
 }
 
-func (a *API) getContact(ctx context.Context, in *contactInput) (*tagged[actors.Contact], error) {
+func (a *API) getContact(ctx context.Context, in *contactInput) (*tagged[contacts.Contact], error) {
 	c, ok := a.cfg.Contacts.Get(a.editor(ctx, ""), in.ID)
 	if !ok {
-		return contactResponse(in.ID, c, actors.ErrNoContact)
+		return contactResponse(in.ID, c, contacts.ErrNotFound)
 	}
 	return contactResponse(in.ID, c, nil)
 }
 
 // contactResponse converts the result of an operation on a contact.
-func contactResponse(id string, c actors.Contact, err error) (*tagged[actors.Contact], error) {
+func contactResponse(id string, c contacts.Contact, err error) (*tagged[contacts.Contact], error) {
 	switch {
-	case errors.Is(err, actors.ErrNoContact):
+	case errors.Is(err, contacts.ErrNotFound):
 		return nil, problem.New(problem.ContactUnknown, "there is no contact %.80q", id)
-	case errors.Is(err, actors.ErrContactExists):
+	case errors.Is(err, contacts.ErrExists):
 		return nil, problem.New(problem.ContactExists, "the owner already has the contact %s; change that one instead", id)
 	case err != nil:
 		return nil, err
 	}
-	return &tagged[actors.Contact]{etag(c.Revision), c}, nil
+	return &tagged[contacts.Contact]{etag(c.Revision), c}, nil
 }
 
 // onContact is like onIntegration, for a contact.
@@ -123,8 +120,8 @@ func (a *API) onContact(ctx context.Context, action, id string) func(detail stri
 	})
 }
 
-func (a *API) createContact(ctx context.Context, in *body[actors.Contact]) (_ *tagged[actors.Contact], err error) {
-	var c actors.Contact
+func (a *API) createContact(ctx context.Context, in *body[contacts.Contact]) (_ *tagged[contacts.Contact], err error) {
+	var c contacts.Contact
 	defer func() { a.onContact(ctx, "contact.create", c.ID)("", &err) }()
 	wanted := in.Body
 	wanted.Owner = Local{a, callerOf(ctx)}.newOwner(wanted.Owner)
@@ -137,15 +134,15 @@ func (a *API) createContact(ctx context.Context, in *body[actors.Contact]) (_ *t
 
 // sanitizeNames cleans a name and a role as they would be in an event's payload.
 func (a *API) sanitizeNames(name, role *string) error {
-	text := Participant{Name: *name, Role: *role}
+	text := resource.Participant{Name: *name, Role: *role}
 	err := sanitize(a.cfg.Publisher, &text)
 	*name, *role = strings.TrimSpace(text.Name), strings.TrimSpace(text.Role)
 	return err
 }
 
-func (a *API) changeContact(ctx context.Context, in *changeContactInput) (_ *tagged[actors.Contact], err error) {
+func (a *API) changeContact(ctx context.Context, in *changeContactInput) (_ *tagged[contacts.Contact], err error) {
 	defer a.onContact(ctx, "contact.change", in.ID)("", &err)
-	c, err := a.cfg.Contacts.Change(ctx, a.editor(ctx, "for a contact"), in.ID, func(c *actors.Contact) error {
+	c, err := a.cfg.Contacts.Change(ctx, a.editor(ctx, "for a contact"), in.ID, func(c *contacts.Contact) error {
 		if err := checkContactVersion(c, in.IfMatch); err != nil {
 			return err
 		}
@@ -154,7 +151,7 @@ func (a *API) changeContact(ctx context.Context, in *changeContactInput) (_ *tag
 	return contactResponse(in.ID, c, err)
 }
 
-func (a *API) editContact(c *actors.Contact, change ContactChange) error {
+func (a *API) editContact(c *contacts.Contact, change resource.ContactChange) error {
 	setIfGiven(&c.Name, change.Name)
 	setIfGiven(&c.Role, change.Role)
 	setIfGiven(&c.Language, change.Language)
@@ -166,7 +163,7 @@ func (a *API) editContact(c *actors.Contact, change ContactChange) error {
 }
 
 // checkContactVersion evaluates an If-Match header, which may be empty.
-func checkContactVersion(c *actors.Contact, ifMatch string) error {
+func checkContactVersion(c *contacts.Contact, ifMatch string) error {
 	revision := c.Revision
 	if err := checkPut(c.ID, "", ifMatch, &revision); err != nil {
 		return err
@@ -185,24 +182,24 @@ func setIfGiven[T any](field, value *T) {
 
 func (a *API) deleteContact(ctx context.Context, in *deleteContactInput) (_ *struct{}, err error) {
 	defer a.onContact(ctx, "contact.delete", in.ID)("", &err)
-	err = a.cfg.Contacts.RemoveIf(ctx, a.editor(ctx, "for a contact"), in.ID, func(c *actors.Contact) error {
+	err = a.cfg.Contacts.RemoveIf(ctx, a.editor(ctx, "for a contact"), in.ID, func(c *contacts.Contact) error {
 		return checkContactVersion(c, in.IfMatch)
 	})
-	_, err = contactResponse(in.ID, actors.Contact{}, err)
+	_, err = contactResponse(in.ID, contacts.Contact{}, err)
 	return nil, err
 }
 
 // Contact returns one contact (get-contact).
-func (l Local) Contact(ctx context.Context, id string) (actors.Contact, error) {
+func (l Local) Contact(ctx context.Context, id string) (contacts.Contact, error) {
 	return taggedBody(call(ctx, l, "get-contact", l.api.getContact, &contactInput{id}))
 }
 
 // ChangeContact changes some fields of a contact (change-contact).
-func (l Local) ChangeContact(ctx context.Context, id string, change ContactChange) error {
+func (l Local) ChangeContact(ctx context.Context, id string, change resource.ContactChange) error {
 	return errOf(call(ctx, l, "change-contact", l.api.changeContact, &changeContactInput{ID: id, Body: change}))
 }
 
 // Contacts returns up to limit contacts whose ids follow after (list-contacts).
-func (l Local) Contacts(ctx context.Context, after string, limit int) ([]actors.Contact, error) {
+func (l Local) Contacts(ctx context.Context, after string, limit int) ([]contacts.Contact, error) {
 	return items(call(ctx, l, "list-contacts", l.api.listContacts, &listContactsInput{After: after, Limit: limit}))
 }

@@ -11,13 +11,15 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -47,7 +49,7 @@ func contactPath(id string) string { return "/api/contacts/" + registry.ContactI
 func (d *plannerDesk) addressesOf(id string) string {
 	d.t.Helper()
 	var all []string
-	for _, a := range into[actors.Contact](d.t, d.do(d.t, "GET", contactPath(id), "")).Addresses {
+	for _, a := range into[contacts.Contact](d.t, d.do(d.t, "GET", contactPath(id), "")).Addresses {
 		all = append(all, strings.TrimSpace(a.Kind+":"+a.Address+" "+a.Unreachable))
 	}
 	return strings.Join(all, ", ")
@@ -60,10 +62,10 @@ func (d *plannerDesk) wantAddresses(id, want string) {
 	}
 }
 
-func (d *plannerDesk) row(id, participant string) wedding.Row {
+func (d *plannerDesk) row(id, participant string) messaging.Row {
 	d.t.Helper()
 	rows := into[api.Recipients](d.t, d.act("GET", "weddings/"+id+"/recipients", "")).Items
-	return rows[slices.IndexFunc(rows, func(r wedding.Row) bool { return r.ID == participant })]
+	return rows[slices.IndexFunc(rows, func(r messaging.Row) bool { return r.ID == participant })]
 }
 
 // routing returns the integrations and the mappings.
@@ -102,14 +104,14 @@ func TestOneCallMakesASupplierReachable(t *testing.T) {
 	joined.Wait()
 	d.wantAddresses("b7", "email:joerg@blasmusik.example, sms:+436641234567")
 	d.patch(t, "c1", `{"couple":"Ida & Ben","start":"`+inDays(3)+`"}`)
-	if row := d.awaitRow("c1", "b7", wedding.Delivered); row.Phone != "+436641234567" {
+	if row := d.awaitRow("c1", "b7", tracking.Delivered); row.Phone != "+436641234567" {
 		t.Errorf("%+v", row)
 	}
 	d.awaitMessage("email", "joerg@blasmusik.example")
 	d.awaitMessage("sms", "436641234567")
 
 	for text, want := range map[string]int{"0664": 1, "huber 0664 123": 1, "0676": 0} {
-		if found := into[list[actors.Contact]](t, d.do(t, "GET", "/api/contacts?q="+url.QueryEscape(text), "")).Items; len(found) != want {
+		if found := into[list[contacts.Contact]](t, d.do(t, "GET", "/api/contacts?q="+url.QueryEscape(text), "")).Items; len(found) != want {
 			t.Errorf("%q finds %+v", text, found)
 		}
 	}
@@ -179,12 +181,12 @@ func TestPlannerCallsTheCorrectedNumber(t *testing.T) {
 		d.join(t, id, "b7", `{"mobile":"`+wrong+`","phone":"`+phone+`"}`)
 	}
 	d.patch(t, "c1", `{"start":"`+inDays(3)+`"}`)
-	into[wedding.Row](t, d.act("PUT", "weddings/c1/recipients/b7/address", `{"address":"0664 1234576"}`))
+	into[messaging.Row](t, d.act("PUT", "weddings/c1/recipients/b7/address", `{"address":"0664 1234576"}`))
 	d.awaitMessage("sms", right[1:])
 	d.join(t, "later", "b7", `{"mobile":"`+wrong+`","phone":"`+wrong+`"}`) // the product still has the wrong number
 	d.wantAddresses("b7", "sms:"+right)
 	for id, want := range map[string]string{"c1": right, "national": right, "none": right, "later": right, "office": phones["office"]} {
-		listed := into[list[api.Participant]](t, d.act("GET", "weddings/"+id+"/participants", "")).Items[0]
+		listed := into[list[resource.Participant]](t, d.act("GET", "weddings/"+id+"/participants", "")).Items[0]
 		if got := d.row(id, "b7").Phone; got != want || id != "none" && listed.Phone != want {
 			t.Errorf("%s: the planner calls %q, and the participant has %q; want %q", id, got, listed.Phone, want)
 		}
@@ -195,7 +197,7 @@ func TestPlannerCallsTheCorrectedNumber(t *testing.T) {
 	if got := d.row("c1", "b7").Phone; got != "+436761112233" {
 		t.Errorf("after a new number, the planner calls %s", got)
 	}
-	into[actors.Contact](t, d.do(t, "PATCH", contactPath("b7"), `{"addresses":[{"address":"0676 1112233"},{"address":"`+wrong+`"}]}`))
+	into[contacts.Contact](t, d.do(t, "PATCH", contactPath("b7"), `{"addresses":[{"address":"0676 1112233"},{"address":"`+wrong+`"}]}`))
 	if got := d.row("national", "b7").Phone; got != phones["national"] {
 		t.Errorf("after the number has returned, the planner calls %s", got)
 	}
@@ -206,12 +208,12 @@ func TestRemindersFollowTheOrderOfAddresses(t *testing.T) {
 	d := startDirectory(t)
 	d.join(t, "c1", "b7", `{"email":"joerg@blasmusik.example","mobile":"+436641234567"}`)
 	before := d.routing()
-	into[actors.Contact](t, d.do(t, "PATCH", contactPath("b7"), `{"addresses":[{"address":"0664 1234567"},{"address":"joerg@blasmusik.example"}]}`))
+	into[contacts.Contact](t, d.do(t, "PATCH", contactPath("b7"), `{"addresses":[{"address":"0664 1234567"},{"address":"joerg@blasmusik.example"}]}`))
 	if got := contactsOf(d.row("c1", "b7")); got != "+436641234567 joerg@blasmusik.example" || d.routing() != before {
 		t.Errorf("the methods are %s, or the new order has changed the configuration", got)
 	}
 	d.patch(t, "c1", `{"start":"`+inDays(3)+`"}`)
-	d.awaitRow("c1", "b7", wedding.Delivered)
+	d.awaitRow("c1", "b7", tracking.Delivered)
 	sent := func(vendor string, want int) {
 		testkit.Eventually(t, fmt.Sprint(want, " messages by ", vendor), func() (int, bool) {
 			got := d.vendors.Lookup(vendor).Counts().Distinct
@@ -223,9 +225,9 @@ func TestRemindersFollowTheOrderOfAddresses(t *testing.T) {
 	testkit.Eventually(t, "the wedding to know of both messages", func() (int, bool) {
 		w, err := d.weddings.Get(t.Context(), "c1")
 		must(t, err)
-		return len(w.Recipients), len(slices.DeleteFunc(w.Recipients, func(r *wedding.Recipient) bool { return len(r.Holds) == 0 })) == 2
+		return len(w.Recipients), len(slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool { return len(r.Holds) == 0 })) == 2
 	})
-	into[wedding.Row](t, d.act("POST", "weddings/c1/recipients/b7/ask", ""))
+	into[messaging.Row](t, d.act("POST", "weddings/c1/recipients/b7/ask", ""))
 	sent("sms", 2)
 	sent("email", 1)
 }
@@ -288,7 +290,7 @@ func TestNewAddressHasReceivedNothing(t *testing.T) {
 	d := startDirectory(t)
 	d.join(t, "c1", "b7", `{"email":"wrong@blasmusik.example"}`)
 	d.patch(t, "c1", `{"start":"`+inDays(3)+`"}`)
-	first := d.awaitRow("c1", "b7", wedding.Delivered).Methods[0].Integration
+	first := d.awaitRow("c1", "b7", tracking.Delivered).Methods[0].Integration
 	d.do(t, "DELETE", contactPath("b7"), "")
 	d.join(t, "c1", "b7", `{"email":"right@blasmusik.example"}`)
 	if row := d.row("c1", "b7"); len(row.Methods) != 1 || row.Methods[0].Integration == first {
@@ -321,7 +323,7 @@ func TestContactLeavesTheAdminsSetupAlone(t *testing.T) {
 	d.wantAddresses("v1", "email:info@hof.example")
 	d.join(t, "c1", "v1", `{"email":"chef@hof.example"}`)
 	d.wantAddresses("v1", "email:info@hof.example, email:chef@hof.example")
-	into[actors.Contact](t, d.do(t, "PATCH", contactPath("v1"), `{"language":"it","timeZone":"Europe/Rome","quietHours":{"from":"23:00","to":"05:00"}}`))
+	into[contacts.Contact](t, d.do(t, "PATCH", contactPath("v1"), `{"language":"it","timeZone":"Europe/Rome","quietHours":{"from":"23:00","to":"05:00"}}`))
 	if p := d.do(t, "PATCH", contactPath("v1"), `{"addresses":[]}`).problem(t); !strings.Contains(p.Detail, "integration hof") {
 		t.Errorf("removing the admin's address: %s", p.Detail)
 	}
@@ -347,10 +349,10 @@ func TestOwnersKeyCannotSendToNewAddressesThroughThePlanner(t *testing.T) {
 			t.Errorf("%s: %s", c[0], p.Detail)
 		}
 	}
-	into[actors.Contact](t, d.do(t, "PATCH", contactPath("b7"), `{"addresses":[{"address":"+436641234567"}]}`, as(key)...))
+	into[contacts.Contact](t, d.do(t, "PATCH", contactPath("b7"), `{"addresses":[{"address":"+436641234567"}]}`, as(key)...))
 	d.wantAddresses("b7", "sms:+436641234567")
 	for _, query := range []string{"q=" + url.QueryEscape("eva@torten.example"), "owner=supplierId=b8"} {
-		if all := into[list[actors.Contact]](t, d.do(t, "GET", "/api/contacts?"+query, "", as(key)...)).Items; len(all) > 0 {
+		if all := into[list[contacts.Contact]](t, d.do(t, "GET", "/api/contacts?"+query, "", as(key)...)).Items; len(all) > 0 {
 			t.Errorf("%s finds %+v", query, all)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
@@ -165,7 +165,7 @@ func (a *API) test(ctx context.Context, in *testInput) (_ *body[event.Attempt], 
 		return nil, err
 	}
 	result, err = a.sendSample(ctx, e, in.Body.Type)
-	if errors.Is(err, actors.ErrUntestable) {
+	if errors.Is(err, contract.ErrUntestable) {
 		return nil, problem.New(problem.FieldInvalid, "%v", err)
 	}
 	if err == nil && !callerOf(ctx).Bound() {
@@ -203,7 +203,7 @@ func (a *API) rotateSecret(ctx context.Context, in *rotateInput) (_ *body[madeSe
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(vendor.Describe().Secrets, func(f adapter.Field) bool { return f.Name == in.Name && f.Makeable }) {
+	if !slices.ContainsFunc(vendor.Describe().Secrets, func(f contract.Field) bool { return f.Name == in.Name && f.Makeable }) {
 		return nil, problem.New(problem.SecretsInvalid, "%s has no secret %.80q that wedsync can generate; get the value from the vendor and set it", e.Integration.Vendor, in.Name)
 	}
 	made := secretFor(ctx, in.ID, in.Name)

@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -15,7 +15,7 @@ import (
 const coversAllOwners = "erasures and exports cover the installation or an agency"
 
 // personRequest returns the selection for a person's data: at the caller's agency, at the named one, or else everywhere.
-func (a *API) personRequest(ctx context.Context, person, agency string) (none actors.Erase, err error) {
+func (a *API) personRequest(ctx context.Context, person, agency string) (none erasure.Erase, err error) {
 	if err := requirePlanner(ctx, coversAllOwners); err != nil {
 		return none, err
 	}
@@ -32,7 +32,7 @@ func (a *API) personRequest(ctx context.Context, person, agency string) (none ac
 			return none, err
 		}
 	}
-	return actors.Erase{Person: person, Agency: agency, Country: a.SettingsOf(agency).Country}, nil
+	return erasure.Erase{Person: person, Agency: agency, Country: a.SettingsOf(agency).Country}, nil
 }
 
 // checkErasable returns a problem if the caller is an agency, and a couple has an ID that it has not chosen. Whatever has one of

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -18,7 +18,7 @@ import (
 type subjects []*event.DataSubject
 
 // subjectsOf returns the data subjects for a wedding id or a person's address. It sets what.Subject if the engine has weddings.
-func (a *API) subjectsOf(ctx context.Context, what *actors.Erase) (subjects, error) {
+func (a *API) subjectsOf(ctx context.Context, what *erasure.Erase) (subjects, error) {
 	if weddings := a.EngineWeddings(); weddings != nil {
 		subject, err := weddings.For(what.Agency).Subject(ctx, what.Wedding, what.Person, what.Country)
 		what.Subject = subject

@@ -14,10 +14,12 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api/internal/period"
@@ -317,16 +319,16 @@ func (a *API) replayDead(ctx context.Context, in *deadInput) (_ *body[replayed],
 
 func (a *API) replay(ctx context.Context, seq uint64) (replayed, error) {
 	d, err := a.cfg.Engine.Replay(ctx, seq)
-	superseded := errors.Is(err, actors.ErrSuperseded)
-	var encode *adapter.EncodeError
-	var settings *adapter.SettingsError
+	superseded := errors.Is(err, submit.ErrSuperseded)
+	var encode *contract.EncodeError
+	var settings *contract.SettingsError
 	switch {
 	case err == nil, superseded:
 		return replayed{seq, d.ID, d.Replay, superseded}, nil
 	case errors.Is(err, journal.ErrNotFound):
 		return replayed{}, noLetter(seq)
-	case errors.As(err, &encode), errors.As(err, &settings), errors.Is(err, adapter.ErrUnsupported),
-		errors.Is(err, actors.ErrUnknown), errors.Is(err, actors.ErrPassedOver):
+	case errors.As(err, &encode), errors.As(err, &settings), errors.Is(err, contract.ErrUnsupported),
+		errors.Is(err, routing.ErrUnknown), errors.Is(err, submit.ErrPassedOver):
 		return replayed{}, problem.New(problem.ReplayImpossible, "%s; fix that first, or discard the dead letter", strings.TrimPrefix(err.Error(), "actors: "))
 	}
 	return replayed{}, err

@@ -12,6 +12,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/input/schedule"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -27,7 +31,7 @@ type ItemSource struct {
 
 // FilledDraft is a draft to which items have been added.
 type FilledDraft struct {
-	wedding.DraftView
+	editing.DraftView
 	Added   int      `json:"added" doc:"The number of new items."`
 	Updated int      `json:"updated,omitempty" doc:"The number of existing items that were changed."`
 	Notes   []string `json:"notes,omitempty" doc:"What was left out or is doubtful. A person should read them before the draft is sent."`
@@ -56,12 +60,12 @@ func (a *API) addDraftItems(ctx context.Context, in *weddingBodyInput[ItemSource
 		}
 	}
 	var f *draftFiller
-	view, err := a.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (wedding.Draft, error) {
+	view, err := a.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (editing.Draft, error) {
 		f = newDraftFiller(w, a.SettingsOf(w.Agency).TimeZone)
 		if other != nil {
 			f.copy(other)
 		} else if err := f.read(source); err != nil {
-			return wedding.Draft{}, err
+			return editing.Draft{}, err
 		}
 		return w.EditDraft(f.edit)
 	})
@@ -74,7 +78,7 @@ func (a *API) addDraftItems(ctx context.Context, in *weddingBodyInput[ItemSource
 // draftFiller adds items to one revision of a draft.
 type draftFiller struct {
 	w           *wedding.Wedding
-	edit        wedding.DraftEdit
+	edit        editing.DraftEdit
 	defaultZone string // may be empty
 	added       int
 	updated     int
@@ -91,14 +95,14 @@ func (f *draftFiller) fact(name string) (text string) {
 		_ = json.Unmarshal(raw, &text) // null leaves it empty
 		return text
 	}
-	if name == wedding.FactStart {
+	if name == facts.Start {
 		return f.w.Start().Text
 	}
 	return f.w.Facts[name].Current().Value
 }
 
-func (f *draftFiller) ceremony() *wedding.DraftItem {
-	return &f.edit.Items[slices.IndexFunc(f.edit.Items, func(item wedding.DraftItem) bool { return item.ID == wedding.Ceremony })]
+func (f *draftFiller) ceremony() *runsheet.DraftItem {
+	return &f.edit.Items[slices.IndexFunc(f.edit.Items, func(item runsheet.DraftItem) bool { return item.ID == facts.Ceremony })]
 }
 
 func (f *draftFiller) copy(other *wedding.Wedding) {
@@ -116,7 +120,7 @@ func (f *draftFiller) read(source ItemSource) error {
 	if source.Text == "" {
 		field, raw = "file", source.File
 	}
-	day, _, _ := strings.Cut(f.fact(wedding.FactStart), "T")
+	day, _, _ := strings.Cut(f.fact(facts.Start), "T")
 	date, _ := time.Parse(time.DateOnly, day) // zero if there is none
 	sheet, err := schedule.Read(raw, schedule.Options{Date: date, Knows: f.knownNames(), KeepAll: source.Mark})
 	switch {
@@ -124,8 +128,8 @@ func (f *draftFiller) read(source ItemSource) error {
 		return &event.FieldError{Field: field, Reason: err.Error()}
 	case len(sheet.Items) == 0:
 		return &event.FieldError{Field: field, Reason: `has no items; give one in each line, such as "15:30 Ceremony (45 min)"`}
-	case len(sheet.Items) > wedding.MaxItems:
-		return &event.FieldError{Field: field, Reason: fmt.Sprintf("has %d items; a schedule can have %d", len(sheet.Items), wedding.MaxItems)}
+	case len(sheet.Items) > facts.MaxItems:
+		return &event.FieldError{Field: field, Reason: fmt.Sprintf("has %d items; a schedule can have %d", len(sheet.Items), facts.MaxItems)}
 	}
 	if err := f.paste(sheet.Items, field, source.Mark); err != nil {
 		return err
@@ -148,15 +152,15 @@ func (f *draftFiller) knownNames() func(string) bool {
 	for _, p := range f.w.Active() {
 		first, _, _ := strings.Cut(p.Name, " ")
 		for _, name := range []string{p.Name, first, p.Role} {
-			known[wedding.Fold(name)] = name != ""
+			known[facts.Fold(name)] = name != ""
 		}
 	}
-	return func(name string) bool { return known[wedding.Fold(name)] }
+	return func(name string) bool { return known[facts.Fold(name)] }
 }
 
 // itemOf returns an item that has been read. A name that means none of the wedding's suppliers becomes a role.
-func (f *draftFiller) itemOf(read schedule.Item) wedding.Item {
-	item := wedding.Item{Title: read.Title, Duration: read.Duration, Place: read.Place, Note: read.Note, Info: !read.Everybody}
+func (f *draftFiller) itemOf(read schedule.Item) runsheet.Item {
+	item := runsheet.Item{Title: read.Title, Duration: read.Duration, Place: read.Place, Note: read.Note, Info: !read.Everybody}
 	if read.Timed {
 		item.SetMinutes(read.Start, false)
 	}
@@ -175,7 +179,7 @@ func (f *draftFiller) itemOf(read schedule.Item) wedding.Item {
 // role returns the wedding's spelling of a role, or "" if no participant has it.
 func (f *draftFiller) role(name string) string {
 	for _, p := range f.w.Active() {
-		if p.Role != "" && wedding.SameRole(p.Role, name) {
+		if p.Role != "" && team.SameRole(p.Role, name) {
 			return p.Role
 		}
 	}
@@ -186,10 +190,10 @@ func (f *draftFiller) role(name string) string {
 func (f *draftFiller) participant(name string) string {
 	var found []string
 	for _, p := range f.w.Active() {
-		switch own := wedding.Fold(p.Name); {
-		case own == wedding.Fold(name):
+		switch own := facts.Fold(p.Name); {
+		case own == facts.Fold(name):
 			return p.ID
-		case strings.HasPrefix(own, wedding.Fold(name)+" "):
+		case strings.HasPrefix(own, facts.Fold(name)+" "):
 			found = append(found, p.ID)
 		}
 	}
@@ -199,8 +203,8 @@ func (f *draftFiller) participant(name string) string {
 	return found[0]
 }
 
-func (f *draftFiller) add(item wedding.Item) {
-	if wedding.IsCeremony(item.Title) {
+func (f *draftFiller) add(item runsheet.Item) {
+	if facts.IsCeremony(item.Title) {
 		f.completeCeremony(item)
 	} else if f.edit.Add(item) {
 		f.added++
@@ -208,7 +212,7 @@ func (f *draftFiller) add(item wedding.Item) {
 }
 
 // completeCeremony gives the wedding's ceremony what an item says about it.
-func (f *draftFiller) completeCeremony(item wedding.Item) {
+func (f *draftFiller) completeCeremony(item runsheet.Item) {
 	c := f.ceremony()
 	c.Duration, c.Place, c.Note = cmp.Or(item.Duration, c.Duration), cmp.Or(item.Place, c.Place), cmp.Or(item.Note, c.Note)
 	c.Participants, c.Roles = append(c.Participants, item.Participants...), append(c.Roles, item.Roles...)
@@ -218,13 +222,13 @@ func (f *draftFiller) completeCeremony(item wedding.Item) {
 }
 
 // mayMoveCeremony reports whether an item has a new time that the ceremony can take. It adds a note, and any missing time zone.
-func (f *draftFiller) mayMoveCeremony(item wedding.Item) bool {
+func (f *draftFiller) mayMoveCeremony(item runsheet.Item) bool {
 	c := f.ceremony()
 	if item.Time == "" || item.Time == c.Time && item.Day == 0 {
 		return false
 	}
-	start, _ := event.ReadMoment(f.fact(wedding.FactStart)) // zero if there is none
-	lacksZone := start.AllDay && f.fact(wedding.FactTimeZone) == ""
+	start, _ := event.ReadMoment(f.fact(facts.Start)) // zero if there is none
+	lacksZone := start.AllDay && f.fact(facts.TimeZone) == ""
 	switch {
 	case item.Day != 0:
 		f.notes = append(f.notes, "The ceremony keeps its time, because its line is on another day than the wedding.")
@@ -234,7 +238,7 @@ func (f *draftFiller) mayMoveCeremony(item wedding.Item) bool {
 		return false
 	case lacksZone:
 		f.edit.Facts = maps.Clone(f.edit.Facts)
-		f.edit.Facts[wedding.FactTimeZone], _ = json.Marshal(f.defaultZone) // text cannot fail
+		f.edit.Facts[facts.TimeZone], _ = json.Marshal(f.defaultZone) // text cannot fail
 	case c.Time != "":
 		f.notes = append(f.notes, "The ceremony moves from "+c.Time+" to "+item.Time+".")
 	}

@@ -8,8 +8,9 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/input/schedule"
 )
 
@@ -36,7 +37,7 @@ func (f *draftFiller) paste(items []schedule.Item, field string, mark bool) erro
 	return nil
 }
 
-func (f *draftFiller) mergeUnmarked(lines []wedding.DraftItem) {
+func (f *draftFiller) mergeUnmarked(lines []runsheet.DraftItem) {
 	checks := map[string]string{}
 	for _, row := range f.edit.Items {
 		checks[row.ID] = row.Check
@@ -55,13 +56,13 @@ func (f *draftFiller) mergeUnmarked(lines []wedding.DraftItem) {
 }
 
 // linesOf returns the items that have been read as rows without IDs.
-func (f *draftFiller) linesOf(items []schedule.Item, field string) (lines []wedding.DraftItem, err error) {
+func (f *draftFiller) linesOf(items []schedule.Item, field string) (lines []runsheet.DraftItem, err error) {
 	var above schedule.Item
 	for _, read := range items {
 		if len(read.Who) > namesRead {
 			return nil, &event.FieldError{Field: field, Reason: fmt.Sprintf("in line %d, there are %d names; use at most %d, or Everybody", read.Line, len(read.Who), namesRead)}
 		}
-		line := wedding.DraftItem{Item: f.itemOf(read), Check: read.Check}
+		line := runsheet.DraftItem{Item: f.itemOf(read), Check: read.Check}
 		if read.Timed {
 			addCheck(&line, doubtAbout(read, above))
 			above = read
@@ -75,7 +76,7 @@ func (f *draftFiller) linesOf(items []schedule.Item, field string) (lines []wedd
 	return lines, nil
 }
 
-func addCheck(line *wedding.DraftItem, check string) {
+func addCheck(line *runsheet.DraftItem, check string) {
 	line.Check = strings.TrimSpace(line.Check + " " + check)
 }
 
@@ -93,7 +94,7 @@ func doubtAbout(item, above schedule.Item) string {
 }
 
 // shortenLine fits a line's texts into an item. The end of a long title goes into the note.
-func shortenLine(line *wedding.DraftItem) {
+func shortenLine(line *runsheet.DraftItem) {
 	if title := fmt.Sprintf("%.*s", fact.MaxChars, line.Title); title != line.Title {
 		if space := strings.LastIndex(title, " "); space > 0 {
 			title = title[:space]
@@ -110,20 +111,20 @@ func shortenLine(line *wedding.DraftItem) {
 }
 
 // findCeremony gives the ceremony's ID to the line that is the wedding's start, and marks the other lines that may be meant.
-func (f *draftFiller) findCeremony(lines []wedding.DraftItem) {
+func (f *draftFiller) findCeremony(lines []runsheet.DraftItem) {
 	at := f.ceremonyLine(lines)
 	for i := range lines {
 		switch line := &lines[i]; {
 		case i == at:
-			if !wedding.IsCeremony(line.Title) {
+			if !facts.IsCeremony(line.Title) {
 				addCheck(line, fmt.Sprintf("“%.80s” was read as the ceremony.", line.Title))
 			}
-			line.ID = wedding.Ceremony
+			line.ID = facts.Ceremony
 			if !f.mayMoveCeremony(line.Item) {
 				line.Time = ""
 			}
 		case line.Time == "":
-		case wedding.IsCeremony(line.Title):
+		case facts.IsCeremony(line.Title):
 			addCheck(line, "Only the wedding’s start can have this title. Rename or remove it.")
 		case at < 0 && f.mayBeCeremony(*line):
 			addCheck(line, "If this is the wedding’s start, rename it “Ceremony”.")
@@ -132,38 +133,38 @@ func (f *draftFiller) findCeremony(lines []wedding.DraftItem) {
 }
 
 // ceremonyLine returns the index of the ceremony's line, or -1. In a sheet with times, a line without one is only a heading.
-func (f *draftFiller) ceremonyLine(lines []wedding.DraftItem) int {
-	untimed := !slices.ContainsFunc(lines, func(line wedding.DraftItem) bool { return line.Time != "" })
-	at := slices.IndexFunc(lines, func(line wedding.DraftItem) bool {
+func (f *draftFiller) ceremonyLine(lines []runsheet.DraftItem) int {
+	untimed := !slices.ContainsFunc(lines, func(line runsheet.DraftItem) bool { return line.Time != "" })
+	at := slices.IndexFunc(lines, func(line runsheet.DraftItem) bool {
 		isHeading := line.Time == "" && !untimed
-		return wedding.IsCeremony(line.Title) && line.Day == 0 && !isHeading
+		return facts.IsCeremony(line.Title) && line.Day == 0 && !isHeading
 	})
 	if at >= 0 {
 		return at
 	}
-	return slices.IndexFunc(lines, func(line wedding.DraftItem) bool {
+	return slices.IndexFunc(lines, func(line runsheet.DraftItem) bool {
 		namesNobody := len(line.Roles)+len(line.Participants) == 0 // "Ceremony music" must not leave the ceremony to the harpist
 		return line.Time == f.ceremony().Time && namesNobody && len(strings.Fields(line.Title)) <= shortTitle && f.mayBeCeremony(line)
 	})
 }
 
 // mayBeCeremony reports whether a new line mentions the ceremony, and either is short or has its time.
-func (f *draftFiller) mayBeCeremony(line wedding.DraftItem) bool {
-	known := slices.ContainsFunc(f.edit.Items, func(row wedding.DraftItem) bool { return row.Title == line.Title })
+func (f *draftFiller) mayBeCeremony(line runsheet.DraftItem) bool {
+	known := slices.ContainsFunc(f.edit.Items, func(row runsheet.DraftItem) bool { return row.Title == line.Title })
 	if known || line.Time == "" || line.Day != 0 {
 		return false
 	}
 	words := strings.Fields(line.Title)
-	return slices.ContainsFunc(words, wedding.IsCeremony) && (len(words) <= shortTitle || line.Time == f.ceremony().Time)
+	return slices.ContainsFunc(words, facts.IsCeremony) && (len(words) <= shortTitle || line.Time == f.ceremony().Time)
 }
 
 // withoutRepeats leaves out the copies of a line. It returns further lines of the ceremony apart, because they could not be sent as rows.
-func withoutRepeats(lines []wedding.DraftItem) (kept, ceremonies []wedding.DraftItem) {
+func withoutRepeats(lines []runsheet.DraftItem) (kept, ceremonies []runsheet.DraftItem) {
 	for _, line := range lines {
 		switch {
-		case line.ID == "" && wedding.IsCeremony(line.Title):
+		case line.ID == "" && facts.IsCeremony(line.Title):
 			ceremonies = append(ceremonies, line)
-		case !slices.ContainsFunc(kept, func(other wedding.DraftItem) bool { return reflect.DeepEqual(other.Item, line.Item) }):
+		case !slices.ContainsFunc(kept, func(other runsheet.DraftItem) bool { return reflect.DeepEqual(other.Item, line.Item) }):
 			kept = append(kept, line)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // checkGuessedRole marks a row whose roles come from its title. The editor has the same text, as GUESSED.
@@ -17,7 +17,7 @@ func (f *draftFiller) proposeRoles(mark bool) {
 	var proposals []string
 	for i := range f.edit.Items {
 		item := &f.edit.Items[i]
-		if at := slices.IndexFunc(existing, func(old wedding.DraftItem) bool { return old.ID == item.ID }); at >= 0 {
+		if at := slices.IndexFunc(existing, func(old runsheet.DraftItem) bool { return old.ID == item.ID }); at >= 0 {
 			if mark {
 				keepGuessMarked(item, &existing[at])
 			}
@@ -40,7 +40,7 @@ func (f *draftFiller) proposeRoles(mark bool) {
 }
 
 // guessRoles returns the hired roles in the title of a timed item without participants.
-func (f *draftFiller) guessRoles(item *wedding.DraftItem) (roles []string) {
+func (f *draftFiller) guessRoles(item *runsheet.DraftItem) (roles []string) {
 	namesNobody := item.Info && len(item.Participants)+len(item.Roles) == 0
 	if !namesNobody || item.Time == "" {
 		return nil
@@ -54,7 +54,7 @@ func (f *draftFiller) guessRoles(item *wedding.DraftItem) (roles []string) {
 }
 
 // keepGuessMarked marks a row again if a revised sheet has replaced its check, but has left its guessed roles.
-func keepGuessMarked(row, old *wedding.DraftItem) {
+func keepGuessMarked(row, old *runsheet.DraftItem) {
 	unmarked := strings.Contains(old.Check, checkGuessedRole) && !strings.Contains(row.Check, checkGuessedRole)
 	if unmarked && slices.Equal(row.Roles, old.Roles) {
 		addCheck(row, checkGuessedRole)

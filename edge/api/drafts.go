@@ -8,6 +8,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/input/schedule"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -32,37 +34,37 @@ func (a *API) routeDrafts(r router) {
 		"Discard a draft's changes", details("The wedding stays as it is."+plannersOnlyDoc))
 }
 
-func (a *API) getDraft(ctx context.Context, in *weddingInput) (*body[*wedding.DraftView], error) {
+func (a *API) getDraft(ctx context.Context, in *weddingInput) (*body[*editing.DraftView], error) {
 	w, err := a.managedWedding(ctx, in.ID, draftsArePlanners)
 	if err != nil {
 		return nil, err
 	}
-	return &body[*wedding.DraftView]{w.ViewDraft()}, nil
+	return &body[*editing.DraftView]{w.ViewDraft()}, nil
 }
 
 // putDraft is not audited, because a page calls it for every few keystrokes. Sending and discarding are.
-func (a *API) putDraft(ctx context.Context, in *weddingBodyInput[wedding.DraftEdit]) (*body[*wedding.DraftView], error) {
+func (a *API) putDraft(ctx context.Context, in *weddingBodyInput[editing.DraftEdit]) (*body[*editing.DraftView], error) {
 	changes := WeddingChanges(in.Body.Facts)
 	if err := changes.checkFacts(); err != nil {
 		return nil, err
 	}
-	view, err := a.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (wedding.Draft, error) {
+	view, err := a.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (editing.Draft, error) {
 		if in.Body.Revision != w.DraftRevision() {
-			return wedding.Draft{}, errDraftChanged(w, in.Body.Revision)
+			return editing.Draft{}, errDraftChanged(w, in.Body.Revision)
 		}
 		return w.EditDraft(in.Body)
 	})
-	return &body[*wedding.DraftView]{view}, err
+	return &body[*editing.DraftView]{view}, err
 }
 
 func (a *API) deleteDraft(ctx context.Context, in *weddingInput) (_ *struct{}, err error) {
 	defer func() { a.audit(ctx, nil, "wedding.draft.delete", in.ID, "", err) }()
-	_, err = a.changeDraft(ctx, in.ID, func(*wedding.Wedding) (wedding.Draft, error) { return wedding.Draft{}, nil })
+	_, err = a.changeDraft(ctx, in.ID, func(*wedding.Wedding) (editing.Draft, error) { return editing.Draft{}, nil })
 	return &struct{}{}, err
 }
 
 // changeDraft stores the draft that edit returns for the current version of a wedding.
-func (a *API) changeDraft(ctx context.Context, id string, edit func(*wedding.Wedding) (wedding.Draft, error)) (*wedding.DraftView, error) {
+func (a *API) changeDraft(ctx context.Context, id string, edit func(*wedding.Wedding) (editing.Draft, error)) (*editing.DraftView, error) {
 	for { // it repeats only if another change has succeeded
 		w, err := a.managedWedding(ctx, id, draftsArePlanners)
 		if err != nil {
@@ -72,7 +74,7 @@ func (a *API) changeDraft(ctx context.Context, id string, edit func(*wedding.Wed
 		if err != nil {
 			return nil, err
 		}
-		if err = a.cfg.Weddings.SaveDraft(ctx, w, draft); !errors.Is(err, wedding.ErrChanged) {
+		if err = a.cfg.Weddings.SaveDraft(ctx, w, draft); !errors.Is(err, facts.ErrChanged) {
 			return w.ViewDraft(), err
 		}
 	}
@@ -83,26 +85,26 @@ func errDraftChanged(w *wedding.Wedding, revision uint64) error {
 }
 
 // draftChanges returns the changes that send the revision of a draft in raw.
-func draftChanges(w *wedding.Wedding, raw json.RawMessage) (wedding.Changes, error) {
+func draftChanges(w *wedding.Wedding, raw json.RawMessage) (facts.Changes, error) {
 	var revision uint64
 	if json.Unmarshal(raw, &revision) != nil {
 		return nil, &event.FieldError{Field: draftField, Reason: "must be the revision of the wedding's draft"}
 	}
 	changes, err := w.DraftChanges(revision)
-	if errors.Is(err, wedding.ErrChanged) {
+	if errors.Is(err, facts.ErrChanged) {
 		err = errDraftChanged(w, revision)
 	}
 	return changes, err
 }
 
 // Draft returns a wedding's draft (get-draft).
-func (l Local) Draft(ctx context.Context, id string) (*wedding.DraftView, error) {
+func (l Local) Draft(ctx context.Context, id string) (*editing.DraftView, error) {
 	return bodyOf(call(ctx, l, "get-draft", l.api.getDraft, &weddingInput{id}))
 }
 
 // SaveDraft replaces a wedding's draft (put-draft).
-func (l Local) SaveDraft(ctx context.Context, id string, e wedding.DraftEdit) (*wedding.DraftView, error) {
-	return bodyOf(call(ctx, l, "put-draft", l.api.putDraft, &weddingBodyInput[wedding.DraftEdit]{id, e}))
+func (l Local) SaveDraft(ctx context.Context, id string, e editing.DraftEdit) (*editing.DraftView, error) {
+	return bodyOf(call(ctx, l, "put-draft", l.api.putDraft, &weddingBodyInput[editing.DraftEdit]{id, e}))
 }
 
 // DiscardDraft discards the changes in a wedding's draft (delete-draft).

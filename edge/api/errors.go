@@ -11,11 +11,13 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -26,7 +28,7 @@ func problemOf(err error) *problem.Problem {
 	var invalid *registry.InvalidError
 	var channel *event.ChannelError
 	var field *event.FieldError
-	var settings *adapter.SettingsError
+	var settings *contract.SettingsError
 	var limit *event.OwnerLimitError
 	var overload *event.OverloadError
 	var full *journal.FullError
@@ -50,11 +52,11 @@ func problemOf(err error) *problem.Problem {
 			return problem.New(problem.ChannelWildcard, "%q contains wildcards; use the channel's full name", channel.Name)
 		}
 		return problem.New(problem.ChannelInvalid, "%v", channel)
-	case errors.Is(err, actors.ErrUnknown):
+	case errors.Is(err, routing.ErrUnknown):
 		return problem.New(problem.IntegrationUnknown, "there is no such integration").Because(err)
-	case errors.Is(err, actors.ErrNotOwned):
+	case errors.Is(err, delivery.ErrNoLeaseholder):
 		return problem.New(problem.EngineUnavailable, "no reachable node owns the integration right now; try again").After(time.Second).Because(err)
-	case errors.Is(err, registry.ErrChanged), errors.Is(err, wedding.ErrChanged):
+	case errors.Is(err, registry.ErrChanged), errors.Is(err, facts.ErrChanged):
 		return problem.New(problem.PreconditionFailed, "another request has just changed this resource; fetch it again and retry").Because(err)
 	case errors.Is(err, registry.ErrConflict), errors.Is(err, journal.ErrConflict):
 		return problem.New(problem.Conflict, "another request changed this resource; fetch it again and retry").Because(err)
@@ -68,7 +70,7 @@ func problemOf(err error) *problem.Problem {
 		return problem.New(problem.LogFull, "the log is full").After(30 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrDamaged):
 		return problem.New(problem.LogUnavailable, "%v", err).After(30 * time.Second).Because(err)
-	case errors.Is(err, actors.ErrOutcomeUnknown):
+	case errors.Is(err, keeper.ErrOutcomeUnknown):
 		return problem.New(problem.LogUnavailable, "the change was interrupted, and may or may not have been saved; check the wedding before you try again").After(time.Second).Because(err)
 	case errors.Is(err, journal.ErrUnavailable), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return problem.New(problem.LogUnavailable, "the log did not respond in time; the operation may still have succeeded").After(time.Second).Because(err)
@@ -102,14 +104,14 @@ func invalidProblem(invalid *registry.InvalidError) *problem.Problem {
 	if field, ok := errors.AsType[*event.FieldError](invalid); ok {
 		p.Errors = []problem.Field{fieldOf(field)}
 	}
-	if settings, ok := errors.AsType[*adapter.SettingsError](invalid); ok {
+	if settings, ok := errors.AsType[*contract.SettingsError](invalid); ok {
 		p.Detail = "some " + settings.Vendor + " settings or secrets are missing or invalid"
 		p.Errors = fieldsOf(settings)
 	}
 	return p
 }
 
-func fieldsOf(e *adapter.SettingsError) []problem.Field {
+func fieldsOf(e *contract.SettingsError) []problem.Field {
 	fields := make([]problem.Field, len(e.Problems))
 	for i, f := range e.Problems {
 		fields[i] = problem.Field{Field: f.Field, Reason: f.Reason}

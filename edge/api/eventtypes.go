@@ -68,7 +68,7 @@ func noType(err error) error {
 
 // KnownType is an event type to offer in a form.
 type KnownType struct {
-	EventType
+	eventtypes.Type
 	Recent bool // the type occurs in recent events that the caller can read
 }
 
@@ -93,7 +93,7 @@ func (l Local) KnownTypes(ctx context.Context) []KnownType {
 		delete(recent, t.Name)
 	}
 	for name := range recent {
-		all = append(all, KnownType{EventType{Name: name, Title: eventtypes.TitleOf(name)}, true})
+		all = append(all, KnownType{eventtypes.Type{Name: name, Title: eventtypes.TitleOf(name)}, true})
 	}
 	slices.SortFunc(all, func(a, b KnownType) int {
 		if a.Recent != b.Recent {
@@ -104,11 +104,8 @@ func (l Local) KnownTypes(ctx context.Context) []KnownType {
 	return all
 }
 
-// EventType is an entry in the event type catalog.
-type EventType = eventtypes.Type
-
 // Samples returns the event types that test-integration can send to the vendor, including custom types.
-func (l Local) Samples(vendor string) (all []EventType) {
+func (l Local) Samples(vendor string) (all []eventtypes.Type) {
 	for _, sample := range l.api.describe(vendor).Samples {
 		t, err := l.api.cfg.EventTypes.Get(sample.Type)
 		if err != nil {
@@ -129,6 +126,6 @@ func (l Local) OwnTitle(eventType string) string {
 }
 
 // OwnTypes returns the custom event types that have a title.
-func (l Local) OwnTypes() []EventType {
-	return slices.DeleteFunc(l.api.cfg.EventTypes.All(), func(t EventType) bool { return t.BuiltIn || t.Title == "" })
+func (l Local) OwnTypes() []eventtypes.Type {
+	return slices.DeleteFunc(l.api.cfg.EventTypes.All(), func(t eventtypes.Type) bool { return t.BuiltIn || t.Title == "" })
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -46,7 +46,7 @@ func (a *API) exportWedding(ctx context.Context, in *exportInput) (*body[dataOf]
 	if err := requirePlanner(ctx, coversAllOwners); err != nil {
 		return nil, err
 	}
-	return a.export(ctx, actors.Erase{Wedding: in.ID, Agency: callerOf(ctx).Agency()})
+	return a.export(ctx, erasure.Erase{Wedding: in.ID, Agency: callerOf(ctx).Agency()})
 }
 
 func (a *API) exportPerson(ctx context.Context, in *exportPersonInput) (*body[dataOf], error) {
@@ -57,7 +57,7 @@ func (a *API) exportPerson(ctx context.Context, in *exportPersonInput) (*body[da
 	return a.export(ctx, what)
 }
 
-func (a *API) export(ctx context.Context, what actors.Erase) (_ *body[dataOf], err error) {
+func (a *API) export(ctx context.Context, what erasure.Erase) (_ *body[dataOf], err error) {
 	who, err := a.subjectsOf(ctx, &what)
 	if err != nil {
 		return nil, err

@@ -7,9 +7,12 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/export/sheet"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 )
 
 type csvOutput struct {
@@ -43,18 +46,18 @@ func (a *API) exportWeddings(ctx context.Context, _ *struct{}) (*csvOutput, erro
 }
 
 func (a *API) exportedRows(ctx context.Context, w *wedding.Wedding) [][]any {
-	v, suppliers := w.View(nil), lists.Map(w.Active(), func(p *wedding.Participant) Participant { return a.participantView(ctx, w, p) })
-	if v.Postponed && v.Status != wedding.Cancelled {
-		v.Status = wedding.Postponed
+	v, suppliers := w.View(nil), lists.Map(w.Active(), func(p *team.Participant) resource.Participant { return a.participantView(ctx, w, p) })
+	if v.Postponed && v.Status != facts.Cancelled {
+		v.Status = facts.Postponed
 	}
 	if len(suppliers) == 0 {
-		suppliers = []Participant{{}}
+		suppliers = []resource.Participant{{}}
 	}
 	facts := []any{
 		a.exportedID(ctx, w), v.Couple, v.Start, v.End, v.TimeZone, v.Place, v.Room,
-		string(v.Facts[wedding.FactGuestCount].Value), string(v.Facts[wedding.FactCapacity].Value), v.Status,
+		string(v.Facts[facts.GuestCount].Value), string(v.Facts[facts.Capacity].Value), v.Status,
 	}
-	return lists.Map(suppliers, func(p Participant) []any {
+	return lists.Map(suppliers, func(p resource.Participant) []any {
 		return slices.Concat(facts, []any{p.Role, p.Name, p.Email, cmp.Or(p.Phone, p.Mobile)})
 	})
 }

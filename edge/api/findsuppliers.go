@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api/internal/roster"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 )
 
 // FindSuppliers returns one page of the suppliers who match a search, by name, and the number of all who match. Pages start at 1.
@@ -22,7 +23,7 @@ func (l Local) FindSuppliers(ctx context.Context, search string, page, size int)
 }
 
 // FindSupplier returns one of the suppliers of [Local.FindSuppliers], or nil.
-func (l Local) FindSupplier(ctx context.Context, owner wedding.Owner) (*Supplier, error) {
+func (l Local) FindSupplier(ctx context.Context, owner facts.Owner) (*Supplier, error) {
 	shown, _, err := l.findSuppliers(ctx, owner.String(), "", 1, 1)
 	if len(shown) == 0 || len(owner) == 0 {
 		return nil, err
@@ -61,18 +62,18 @@ func (l Local) findSuppliers(ctx context.Context, only, search string, page, siz
 }
 
 // SuggestSuppliers returns up to limit suppliers of [Local.Directory] whose name, role or addresses have the words of a search.
-func (l Local) SuggestSuppliers(ctx context.Context, search string, limit int) ([]Participant, error) {
+func (l Local) SuggestSuppliers(ctx context.Context, search string, limit int) ([]resource.Participant, error) {
 	return l.fromDirectory(ctx, func(all *roster.Roster) []string { return all.Suggest(search, max(limit, 1)) })
 }
 
 // SimilarSuppliers returns the suppliers of [Local.Directory] whom [Local.Recognize] may take a participant for.
-func (l Local) SimilarSuppliers(ctx context.Context, p Participant) ([]Participant, error) {
+func (l Local) SimilarSuppliers(ctx context.Context, p resource.Participant) ([]resource.Participant, error) {
 	mobile, _ := address.ParsePhone(p.Mobile, l.settings().Country) // put-participant reports a mistake
 	return l.fromDirectory(ctx, func(all *roster.Roster) []string { return all.Resembling(p.Name, p.Email, mobile.Value) })
 }
 
 // fromDirectory describes the owners that choose returns. It has the same requirements as get-preflight.
-func (l Local) fromDirectory(ctx context.Context, choose func(*roster.Roster) []string) ([]Participant, error) {
+func (l Local) fromDirectory(ctx context.Context, choose func(*roster.Roster) []string) ([]resource.Participant, error) {
 	ctx, workloads, err := l.workloads(ctx)
 	if err != nil {
 		return nil, err
@@ -83,18 +84,18 @@ func (l Local) fromDirectory(ctx context.Context, choose func(*roster.Roster) []
 	}
 	chosen := lists.Map(choose(all), func(owner string) *Supplier { return l.indexedSupplier(owner, workloads != nil) })
 	err = l.nameSuppliers(ctx, chosen)
-	return lists.Map(chosen, func(s *Supplier) Participant {
+	return lists.Map(chosen, func(s *Supplier) resource.Participant {
 		by := l.editor(ctx)
 		if s.works {
-			by = actors.ContactEditor{} // an agency does not manage the product's suppliers
+			by = contacts.Editor{} // an agency does not manage the product's suppliers
 		}
 		return directoryEntry(s, l.api.cfg.Contacts.Of(by, s.Owner))
 	}), err
 }
 
 // directoryEntry describes a supplier, whose contact may be zero.
-func directoryEntry(s *Supplier, c actors.Contact) Participant {
-	return Participant{
+func directoryEntry(s *Supplier, c contacts.Contact) resource.Participant {
+	return resource.Participant{
 		Owner: s.Owner, Name: cmp.Or(c.Name, s.Name), Role: cmp.Or(c.Role, s.Role), Email: c.First(event.AddressEmail), Mobile: c.First(event.AddressPhone),
 	}
 }
@@ -120,7 +121,7 @@ func (a *API) registeredSuppliers() []*registry.Supplier {
 }
 
 // editor describes the caller to the contacts, for reading.
-func (l Local) editor(ctx context.Context) actors.ContactEditor {
+func (l Local) editor(ctx context.Context) contacts.Editor {
 	return l.api.editor(context.WithValue(ctx, callerKey{}, l.who), "")
 }
 

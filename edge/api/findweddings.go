@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -103,8 +104,8 @@ func (in *WeddingsSought) matches(e *wedding.Entry) bool {
 }
 
 // parseOwnerFilter reads an owner such as supplierId=42,team=north.
-func parseOwnerFilter(text string) (wedding.Owner, error) {
-	owner := wedding.Owner{}
+func parseOwnerFilter(text string) (facts.Owner, error) {
+	owner := facts.Owner{}
 	if text == "" {
 		return owner, nil
 	}
@@ -168,7 +169,7 @@ func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([
 			return nil, err
 		}
 		for _, e := range some {
-			if id := wedding.PublicID(e.ID); e.Private == "" || !listed[id] && !seesWedding(c, a.cfg.Weddings.Lookup(id)) {
+			if id := facts.PublicID(e.ID); e.Private == "" || !listed[id] && !seesWedding(c, a.cfg.Weddings.Lookup(id)) {
 				found, listed[id] = append(found, e), true
 			}
 		}
@@ -181,7 +182,7 @@ func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([
 
 // describeWeddings reads the records of index entries. It leaves out those that were deleted or hidden meanwhile. A planner
 // may pass the owner whose list it is.
-func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry, owner wedding.Owner) ([]foundWedding, error) {
+func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry, owner facts.Owner) ([]foundWedding, error) {
 	items, c := make([]foundWedding, len(entries)), callerOf(ctx).Caller
 	if !c.Plans() {
 		owner = c.Principal()

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 )
@@ -29,7 +29,7 @@ func SettingTexts(settings json.RawMessage) map[string]string {
 
 // SettingsOf reads an integration's settings from a form. Empty fields are omitted, so that their defaults
 // apply. A value that is a JSON object is stored as an object.
-func SettingsOf(form url.Values, fields []adapter.Field) json.RawMessage {
+func SettingsOf(form url.Values, fields []contract.Field) json.RawMessage {
 	values := map[string]any{}
 	for _, f := range fields {
 		text := strings.TrimSpace(form.Get(SettingField + f.Name))
@@ -48,7 +48,7 @@ func SettingsOf(form url.Values, fields []adapter.Field) json.RawMessage {
 }
 
 // SecretsOf reads the non-empty secrets from a form.
-func SecretsOf(form url.Values, fields []adapter.Field) map[string]event.Secret {
+func SecretsOf(form url.Values, fields []contract.Field) map[string]event.Secret {
 	values := map[string]event.Secret{}
 	for _, f := range fields {
 		if text := strings.TrimSpace(form.Get(SecretField + f.Name)); text != "" {

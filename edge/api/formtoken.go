@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -52,7 +53,7 @@ func once[T any](ctx context.Context, l Local, token, prefix string, get func(co
 
 // CreateOnce is like [Local.Create], but creates only one integration per form token.
 func (l Local) CreateOnce(ctx context.Context, token string, in Integration) (Integration, error) {
-	return once(ctx, l, token, integrationIDs, l.Integration, problem.IntegrationUnknown, func(ctx context.Context) (Integration, error) { return l.Create(ctx, in) })
+	return once(ctx, l, token, registry.GeneratedPrefix, l.Integration, problem.IntegrationUnknown, func(ctx context.Context) (Integration, error) { return l.Create(ctx, in) })
 }
 
 // CreateMappingOnce is like [Local.CreateMapping], but creates only one mapping per form token.
@@ -63,5 +64,5 @@ func (l Local) CreateMappingOnce(ctx context.Context, token string, m Mapping) (
 // Made returns the ids that CreateOnce and CreateMappingOnce use for a form token.
 func (l Local) Made(ctx context.Context, token string) (integration, mapping string) {
 	ctx = context.WithValue(context.WithValue(ctx, callerKey{}, l.who), onceKey{}, token)
-	return idFor(ctx, integrationIDs), idFor(ctx, mappingIDs)
+	return idFor(ctx, registry.GeneratedPrefix), idFor(ctx, mappingIDs)
 }

@@ -20,9 +20,13 @@ import (
 	"github.com/rs/zerolog"
 	"go.uber.org/goleak"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster"
@@ -122,7 +126,7 @@ type engine struct {
 	profiles []event.Profile // from the last sync
 
 	log      *journal.Journal  // searched by FindEvent
-	progress []actors.Progress // returned for every event
+	progress []status.Progress // returned for every event
 	waited   time.Duration
 
 	live []live.Query // the queries received
@@ -165,7 +169,7 @@ func (e *engine) GiveUp(_ context.Context, id, delivery string) error {
 	return e.tell("give up", id+" "+delivery)
 }
 
-func (e *engine) Erase(_ context.Context, what actors.Erase) (removed, left journal.Erased, err error) {
+func (e *engine) Erase(_ context.Context, what erasure.Erase) (removed, left journal.Erased, err error) {
 	all := journal.Erased{Events: 3, Deliveries: 2, DeadLetters: 1, Clients: 4}
 	if what.Records {
 		all.Records = 5
@@ -181,7 +185,7 @@ func (e *engine) Erase(_ context.Context, what actors.Erase) (removed, left jour
 
 func (e *engine) Test(_ context.Context, id, eventType string) (event.Attempt, error) {
 	if eventType == "odd" {
-		return event.Attempt{}, actors.ErrUntestable
+		return event.Attempt{}, contract.ErrUntestable
 	}
 	return event.Attempt{Number: 1, Status: 200, Verdict: "delivered"}, e.tell("test", id)
 }
@@ -202,15 +206,15 @@ func (e *engine) Health(_ context.Context, id string) (event.Health, error) {
 			return h, e.err
 		}
 	}
-	return event.Health{}, errors.Join(actors.ErrUnknown, e.err)
+	return event.Health{}, errors.Join(routing.ErrUnknown, e.err)
 }
 
-func (e *engine) Preview(*event.Event, string) (actors.Preview, error) {
-	return actors.Preview{}, e.tell("preview", "")
+func (e *engine) Preview(*event.Event, string) (routing.Preview, error) {
+	return routing.Preview{}, e.tell("preview", "")
 }
 
-func (e *engine) Compare(_ context.Context, m event.Mapping, _ []*event.Event) (actors.Comparison, error) {
-	c := actors.Comparison{Differences: make([]actors.Difference, 1)}
+func (e *engine) Compare(_ context.Context, m event.Mapping, _ []*event.Event) (routing.Comparison, error) {
+	c := routing.Comparison{Differences: make([]routing.Difference, 1)}
 	c.Differences[0].Before.Mapping, c.Differences[0].After.Mapping = "everybodys", m.ID
 	c.Differences[0].Change, c.Differences[0].Before.Outcome, c.Differences[0].After.Outcome = "other", "sent", "sent"
 	return c, e.tell("compare", m.ID)
@@ -225,8 +229,8 @@ func (e *engine) SyncClientProfiles(_ context.Context, id, syncID string, all []
 	return s, e.tell("sync", id)
 }
 
-func (e *engine) Backfill(_ context.Context, id string, b actors.Backfill) (actors.BackfillPart, error) {
-	return actors.BackfillPart{Sent: 1, Next: b.After + 1}, e.tell("backfill", id)
+func (e *engine) Backfill(_ context.Context, id string, b resend.Backfill) (resend.BackfillPart, error) {
+	return resend.BackfillPart{Sent: 1, Next: b.After + 1}, e.tell("backfill", id)
 }
 
 func (e *engine) ClientProfileSync(_ context.Context, id, syncID string) (s event.ProfileSync, err error) {
@@ -251,7 +255,7 @@ func (e *engine) FindEvent(ctx context.Context, id, pattern string) (found []*ev
 }
 
 // Progress returns the deliveries that the test has set, limited to those that the caller can see.
-func (e *engine) Progress(_ context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) (all []actors.Progress, err error) {
+func (e *engine) Progress(_ context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) (all []status.Progress, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.waited = wait

@@ -5,11 +5,15 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/importer"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -24,7 +28,7 @@ func (a *API) importEnv(ctx context.Context) importer.Env {
 // importBackend implements [importer.Backend] with the handlers. Each context must carry the caller.
 type importBackend struct{ Local }
 
-func (b importBackend) ReadWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
+func (b importBackend) ReadWedding(ctx context.Context, id string) (*wedding.Wedding, facts.Owner, error) {
 	return b.api.findWedding(ctx, id)
 }
 
@@ -40,7 +44,7 @@ func (b importBackend) ResolveID(ctx context.Context, id *string, kind event.IDK
 	return b.api.resolveWedding(ctx, id, kind)
 }
 
-func (b importBackend) Preview(ctx context.Context, id string, changes wedding.Changes, messages bool) (*importer.Preview, error) {
+func (b importBackend) Preview(ctx context.Context, id string, changes facts.Changes, messages bool) (*importer.Preview, error) {
 	out, err := b.api.patchWedding(ctx, &patchWeddingInput{ID: id, DryRun: true, Messages: messages, Body: changes})
 	if err != nil {
 		return nil, err
@@ -52,7 +56,7 @@ func (b importBackend) Preview(ctx context.Context, id string, changes wedding.C
 	return preview, nil
 }
 
-func (b importBackend) Patch(ctx context.Context, id string, version uint64, changes wedding.Changes, combine, silent bool) (pending bool, err error) {
+func (b importBackend) Patch(ctx context.Context, id string, version uint64, changes facts.Changes, combine, silent bool) (pending bool, err error) {
 	out, err := b.api.patchWedding(ctx, &patchWeddingInput{ID: id, IfMatch: etag(version), Together: true, Combine: combine, Body: changes, silent: silent})
 	if err != nil {
 		return false, err
@@ -60,12 +64,12 @@ func (b importBackend) Patch(ctx context.Context, id string, version uint64, cha
 	return out.Body.Pending, nil
 }
 
-func (b importBackend) HasChanges(ctx context.Context, id string, changes wedding.Changes) (applied, pending bool) {
+func (b importBackend) HasChanges(ctx context.Context, id string, changes facts.Changes) (applied, pending bool) {
 	facts, _, err := WeddingChanges(changes).read(b.api.cfg.Publisher)
 	if err != nil {
 		return false, false
 	}
-	p, err := b.api.planPatch(ctx, &patchWeddingInput{ID: id}, func(w *wedding.Wedding, e *actors.WeddingEdit) (err error) {
+	p, err := b.api.planPatch(ctx, &patchWeddingInput{ID: id}, func(w *wedding.Wedding, e *weddings.Edit) (err error) {
 		e.Changes, err = facts.resolve(w, e.Author)
 		return err
 	})
@@ -75,11 +79,11 @@ func (b importBackend) HasChanges(ctx context.Context, id string, changes weddin
 	return true, p.stored != p.wedding.Version
 }
 
-func (b importBackend) ParticipantView(ctx context.Context, w *wedding.Wedding, p *wedding.Participant) Participant {
+func (b importBackend) ParticipantView(ctx context.Context, w *wedding.Wedding, p *team.Participant) resource.Participant {
 	return b.api.participantView(ctx, w, p)
 }
 
-func (b importBackend) PutParticipant(ctx context.Context, id string, p Participant, notify bool) error {
+func (b importBackend) PutParticipant(ctx context.Context, id string, p resource.Participant, notify bool) error {
 	_, err := b.api.storeParticipant(ctx, &putParticipantInput{ID: id, Participant: p.ID, Notify: strconv.FormatBool(notify), Body: p})
 	return err
 }
@@ -92,7 +96,7 @@ func (b importBackend) PutCouple(ctx context.Context, id string, addresses []str
 	return errOf(b.api.putCouple(ctx, &weddingBodyInput[CoupleAddresses]{id, CoupleAddresses{addresses}}))
 }
 
-func (b importBackend) NewOwner(wanted wedding.Owner) wedding.Owner {
+func (b importBackend) NewOwner(wanted facts.Owner) facts.Owner {
 	return b.newOwner(wanted)
 }
 
@@ -100,12 +104,12 @@ func (b importBackend) SanitizeNames(name, role *string) error {
 	return b.api.sanitizeNames(name, role)
 }
 
-func (b importBackend) CreateContact(ctx context.Context, c actors.Contact) error {
-	return errOf(b.api.createContact(ctx, &body[actors.Contact]{c}))
+func (b importBackend) CreateContact(ctx context.Context, c contacts.Contact) error {
+	return errOf(b.api.createContact(ctx, &body[contacts.Contact]{c}))
 }
 
-func (b importBackend) UpdateContact(ctx context.Context, c actors.Contact) error {
-	change := ContactChange{Name: &c.Name, Role: &c.Role, Language: &c.Language, Prefers: &c.Prefers, Addresses: &c.Addresses}
+func (b importBackend) UpdateContact(ctx context.Context, c contacts.Contact) error {
+	change := resource.ContactChange{Name: &c.Name, Role: &c.Role, Language: &c.Language, Prefers: &c.Prefers, Addresses: &c.Addresses}
 	return errOf(b.api.changeContact(ctx, &changeContactInput{ID: c.ID, IfMatch: etag(c.Revision), Body: change}))
 }
 

@@ -10,50 +10,6 @@ import (
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
-// ContactImport is a list of suppliers, with what is needed to read it.
-type ContactImport = importer.ContactImport
-
-// ContactImportReport is what an import of suppliers has done, or would do.
-type ContactImportReport = importer.ContactImportReport
-
-// ImportedContact is a supplier's contact after the import.
-type ImportedContact = importer.ImportedContact
-
-// ImportedRow is a wedding in a file, and what importing it does.
-type ImportedRow = importer.ImportedRow
-
-// ImportChange is a value in the wedding and in the file.
-type ImportChange = importer.ImportChange
-
-// Import is a file of weddings, with what is needed to read it.
-type Import = importer.Import
-
-// ImportReport is what an import has done, or would do.
-type ImportReport = importer.ImportReport
-
-// ImportSkipped is a wedding in the file that is not imported.
-type ImportSkipped = importer.ImportSkipped
-
-// ImportColumn says how a column was understood.
-type ImportColumn = importer.ImportColumn
-
-// ImportQuestion is something that only the planner can decide.
-type ImportQuestion = importer.ImportQuestion
-
-// ImportChoice is an answer to an [ImportQuestion].
-type ImportChoice = importer.ImportChoice
-
-// What an import does with a row.
-const (
-	ImportCreate  = importer.ImportCreate
-	ImportUpdate  = importer.ImportUpdate
-	ImportPropose = importer.ImportPropose // all of its new values are for facts that another source owns
-	ImportNone    = importer.ImportNone
-)
-
-// ImportedValue formats the value of an [ImportChange] for a person.
-func ImportedValue(field, value string) string { return importer.ImportedValue(field, value) }
-
 const importTimeout = 30 * time.Minute
 
 func (a *API) routeImports(r router) {
@@ -65,9 +21,9 @@ func (a *API) routeImports(r router) {
 }
 
 // Import reads a file of weddings (import-weddings).
-func (l Local) Import(ctx context.Context, in Import) (*ImportReport, error) {
-	return bodyOf(run(ctx, l, "import-weddings", func(ctx context.Context) (*body[*ImportReport], error) {
-		return l.api.importWeddings(ctx, &body[Import]{in})
+func (l Local) Import(ctx context.Context, in importer.Import) (*importer.ImportReport, error) {
+	return bodyOf(run(ctx, l, "import-weddings", func(ctx context.Context) (*body[*importer.ImportReport], error) {
+		return l.api.importWeddings(ctx, &body[importer.Import]{in})
 	}))
 }
 
@@ -78,11 +34,11 @@ func (a *API) routeContactImport(r router) {
 }
 
 // ImportContacts reads a list of suppliers (import-contacts).
-func (l Local) ImportContacts(ctx context.Context, in ContactImport) (*ContactImportReport, error) {
-	return bodyOf(call(ctx, l, "import-contacts", l.api.importContacts, &body[ContactImport]{in}))
+func (l Local) ImportContacts(ctx context.Context, in importer.ContactImport) (*importer.ContactImportReport, error) {
+	return bodyOf(call(ctx, l, "import-contacts", l.api.importContacts, &body[importer.ContactImport]{in}))
 }
 
-func (a *API) importWeddings(ctx context.Context, in *body[Import]) (*body[*ImportReport], error) {
+func (a *API) importWeddings(ctx context.Context, in *body[importer.Import]) (*body[*importer.ImportReport], error) {
 	if a.cfg.Weddings == nil {
 		return nil, a.checkNewWedding("")
 	}
@@ -90,10 +46,10 @@ func (a *API) importWeddings(ctx context.Context, in *body[Import]) (*body[*Impo
 		return nil, err
 	}
 	report, err := importer.Weddings(priority.NewContext(ctx, priority.Bulk), a.importEnv(ctx), in.Body)
-	return &body[*ImportReport]{report}, err
+	return &body[*importer.ImportReport]{report}, err
 }
 
-func (a *API) importContacts(ctx context.Context, in *body[ContactImport]) (*body[*ContactImportReport], error) {
+func (a *API) importContacts(ctx context.Context, in *body[importer.ContactImport]) (*body[*importer.ContactImportReport], error) {
 	report, err := importer.Contacts(priority.NewContext(ctx, priority.Bulk), a.importEnv(ctx), in.Body)
-	return &body[*ContactImportReport]{report}, err
+	return &body[*importer.ContactImportReport]{report}, err
 }

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
@@ -79,7 +79,7 @@ func (a *API) viewWithSecretNames(e *registry.Entry) integration {
 // diagnose returns the problems that stop an integration from working, and any warnings about its settings.
 func diagnose(e *registry.Entry) (problems, warnings []problem.Field) {
 	conn, err := e.Callable()
-	if warner, ok := conn.(adapter.Warner); ok && err == nil {
+	if warner, ok := conn.(contract.Warner); ok && err == nil {
 		for _, w := range warner.Warnings() {
 			warnings = append(warnings, problem.Field{Field: w.Field, Reason: w.Reason})
 		}
@@ -112,7 +112,7 @@ func connectProblems(err error) []problem.Field {
 	if err == nil {
 		return nil
 	}
-	if settings, ok := errors.AsType[*adapter.SettingsError](err); ok {
+	if settings, ok := errors.AsType[*contract.SettingsError](err); ok {
 		return fieldsOf(settings)
 	}
 	return []problem.Field{{Field: "vendor", Reason: problemOf(err).Detail}}
@@ -229,7 +229,7 @@ func (a *API) putIntegration(ctx context.Context, in *putInput) (_ *tagged[integ
 }
 
 func (a *API) createIntegration(ctx context.Context, in *body[integration]) (_ *tagged[integration], err error) {
-	id := idFor(ctx, integrationIDs)
+	id := idFor(ctx, registry.GeneratedPrefix)
 	defer a.onIntegration(ctx, "integration.put", id)("", &err)
 	if in.Body.ID != "" || in.Body.Revision != 0 {
 		return nil, problem.New(problem.FieldInvalid, "id and revision are assigned by the server; use PUT to choose your own id")

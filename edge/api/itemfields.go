@@ -12,6 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/input"
 )
 
@@ -20,7 +22,7 @@ type itemFields map[string]json.RawMessage
 
 // Schema implements [huma.SchemaProvider].
 func (itemFields) Schema(r huma.Registry) *huma.Schema {
-	s := huma.SchemaFromType(r, reflect.TypeFor[wedding.ScheduledItem]())
+	s := huma.SchemaFromType(r, reflect.TypeFor[runsheet.ScheduledItem]())
 	s.Required = nil
 	for _, field := range s.Properties {
 		field.Nullable = true // null clears the field
@@ -61,9 +63,9 @@ func (c scheduleChanges) read() (items map[string]itemFields, err error) {
 }
 
 // itemsOf returns a wedding's items by ID, as an owner sees them. The ceremony is always among them.
-func itemsOf(w *wedding.Wedding, viewer wedding.Owner) map[string]wedding.ScheduledItem {
-	ceremony, _ := w.Item(wedding.Ceremony)
-	all := map[string]wedding.ScheduledItem{wedding.Ceremony: {ID: wedding.Ceremony, Item: ceremony}}
+func itemsOf(w *wedding.Wedding, viewer facts.Owner) map[string]runsheet.ScheduledItem {
+	ceremony, _ := w.Item(facts.Ceremony)
+	all := map[string]runsheet.ScheduledItem{facts.Ceremony: {ID: facts.Ceremony, Item: ceremony}}
 	for _, item := range w.RunSheet(viewer).Items {
 		all[item.ID] = item
 	}
@@ -72,8 +74,8 @@ func itemsOf(w *wedding.Wedding, viewer wedding.Owner) map[string]wedding.Schedu
 
 // itemChanges returns the changes that write some items, and remove those that are nil. If partial is set, an item keeps
 // the fields that are not given.
-func itemChanges(w *wedding.Wedding, author wedding.Owner, given map[string]itemFields, partial bool) (wedding.Changes, error) {
-	edits, whole, seen := map[string]*wedding.Item{}, itemsOf(w, nil), itemsOf(w, author)
+func itemChanges(w *wedding.Wedding, author facts.Owner, given map[string]itemFields, partial bool) (facts.Changes, error) {
+	edits, whole, seen := map[string]*runsheet.Item{}, itemsOf(w, nil), itemsOf(w, author)
 	for _, id := range slices.Sorted(maps.Keys(given)) {
 		if edits[id] = nil; given[id] == nil {
 			continue
@@ -81,7 +83,7 @@ func itemChanges(w *wedding.Wedding, author wedding.Owner, given map[string]item
 		old, exists := seen[id]
 		old.ID = id
 		item, err := given[id].read(w, old, partial)
-		existingItem := exists && id != wedding.Ceremony
+		existingItem := exists && id != facts.Ceremony
 		if err == nil && existingItem && reflect.DeepEqual(item, old.Item) { // a published entry may lack a time
 			delete(edits, id)
 			continue
@@ -98,7 +100,7 @@ func itemChanges(w *wedding.Wedding, author wedding.Owner, given map[string]item
 }
 
 // read returns the item that the fields define in place of old. Its error is an *event.FieldError.
-func (f itemFields) read(w *wedding.Wedding, old wedding.ScheduledItem, partial bool) (item wedding.Item, err error) {
+func (f itemFields) read(w *wedding.Wedding, old runsheet.ScheduledItem, partial bool) (item runsheet.Item, err error) {
 	if partial {
 		item = old.Item
 	}
@@ -148,7 +150,7 @@ func (f itemFields) read(w *wedding.Wedding, old wedding.ScheduledItem, partial 
 
 // withHidden returns the participants that a supplier has given an item, with [wedding.Others] replaced by those of the
 // current ones whom the supplier cannot see. Any other ID is refused alike, so that the supplier cannot probe for it.
-func withHidden(w *wedding.Wedding, supplier wedding.Owner, given, current []string) (all []string, err error) {
+func withHidden(w *wedding.Wedding, supplier facts.Owner, given, current []string) (all []string, err error) {
 	own := func(id string) bool {
 		p := w.ParticipantByID(id)
 		return p != nil && p.Owner.Includes(supplier)
@@ -157,7 +159,7 @@ func withHidden(w *wedding.Wedding, supplier wedding.Owner, given, current []str
 		switch {
 		case own(id):
 			all = append(all, id)
-		case id == wedding.Others:
+		case id == runsheet.Others:
 			all = append(all, slices.DeleteFunc(slices.Clone(current), own)...)
 		default:
 			return nil, &event.FieldError{Field: "participants", Reason: fmt.Sprintf("%.80q is not your id; only the planner can add others to an item", id)}

@@ -4,10 +4,9 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // AccountVendor returns the vendor of an account, which is an integration that can notify owners. It returns
@@ -21,7 +20,7 @@ func (l Local) AccountVendor(id string) string {
 }
 
 // Accounts returns those of some integrations that can notify owners. Like [Local.AccountVendor], it does not check access.
-func (l Local) Accounts(ids ...string) []actors.ContactAccount {
+func (l Local) Accounts(ids ...string) []contacts.Account {
 	return l.api.cfg.Contacts.Accounts(ids...)
 }
 
@@ -42,10 +41,10 @@ type Told struct {
 }
 
 // claim returns t for the contacts, and the caller's owner.
-func (t *Told) claim(ctx context.Context) (actors.ContactClaim, map[string]string, error) {
+func (t *Told) claim(ctx context.Context) (contacts.Claim, map[string]string, error) {
 	var in event.Integration
 	err := assignOwner(callerOf(ctx), &in)
-	return actors.ContactClaim{Integration: t.ID, Account: t.Account, Address: t.Address, Language: t.Language, TimeZone: t.TimeZone}, in.Owner, err
+	return contacts.Claim{Integration: t.ID, Account: t.Account, Address: t.Address, Language: t.Language, TimeZone: t.TimeZone}, in.Owner, err
 }
 
 // SendCode sends a verification code to an address. It requires the same scopes as create-integration. The
@@ -85,7 +84,7 @@ func (l Local) StoreTold(ctx context.Context, t Told) (Integration, error) {
 
 // ConfirmAddress is [Local.StoreTold] and [Local.Subscribe] in one write, and has the requirements of both. It returns
 // the id of the address's integration.
-func (l Local) ConfirmAddress(ctx context.Context, t Told, patterns []string, w actors.ContactPreferences) (string, error) {
+func (l Local) ConfirmAddress(ctx context.Context, t Told, patterns []string, w contacts.Preferences) (string, error) {
 	return run(ctx, l, "create-integration", func(ctx context.Context) (string, error) {
 		if err := allowOperation(l.who.Caller, l.api.operations["create-mapping"]); err != nil {
 			return "", err
@@ -99,25 +98,25 @@ func (l Local) ConfirmAddress(ctx context.Context, t Told, patterns []string, w 
 }
 
 // Subscriptions returns the caller's addresses, with their preferences. It requires the same scopes as list-integrations.
-func (l Local) Subscriptions(ctx context.Context) ([]actors.ContactSubscription, error) {
-	return run(ctx, l, "list-integrations", func(ctx context.Context) ([]actors.ContactSubscription, error) {
+func (l Local) Subscriptions(ctx context.Context) ([]contacts.Subscription, error) {
+	return run(ctx, l, "list-integrations", func(ctx context.Context) ([]contacts.Subscription, error) {
 		return l.api.cfg.Contacts.Subscriptions(l.api.editor(ctx, ""), l.who.Owner()), nil
 	})
 }
 
 // OwnContact returns the caller's contact, which is zero if there is none. It requires the same scopes as list-integrations.
-func (l Local) OwnContact(ctx context.Context) (actors.Contact, error) {
-	return run(ctx, l, "list-integrations", func(ctx context.Context) (actors.Contact, error) {
+func (l Local) OwnContact(ctx context.Context) (contacts.Contact, error) {
+	return run(ctx, l, "list-integrations", func(ctx context.Context) (contacts.Contact, error) {
 		return l.api.cfg.Contacts.Of(l.api.editor(ctx, ""), l.who.Owner()), nil
 	})
 }
 
 // Prefer sets the kind of address that the caller prefers, or clears it. It requires the same scopes as create-mapping.
 func (l Local) Prefer(ctx context.Context, kind string) error {
-	return errOf(run(ctx, l, "create-mapping", func(ctx context.Context) (_ *tagged[actors.Contact], err error) {
+	return errOf(run(ctx, l, "create-mapping", func(ctx context.Context) (_ *tagged[contacts.Contact], err error) {
 		id := registry.ContactID(l.who.Owner())
 		defer l.api.onContact(ctx, "contact.change", id)("", &err)
-		c, err := l.api.cfg.Contacts.Change(ctx, l.api.editor(ctx, ""), id, func(c *actors.Contact) error {
+		c, err := l.api.cfg.Contacts.Change(ctx, l.api.editor(ctx, ""), id, func(c *contacts.Contact) error {
 			c.Prefers = kind
 			return nil
 		})
@@ -127,7 +126,7 @@ func (l Local) Prefer(ctx context.Context, kind string) error {
 
 // Subscribe sends one of the caller's addresses or systems the events from exactly the given channel patterns. It
 // requires the same scopes as create-mapping and put-integration.
-func (l Local) Subscribe(ctx context.Context, id string, patterns []string, w actors.ContactPreferences) error {
+func (l Local) Subscribe(ctx context.Context, id string, patterns []string, w contacts.Preferences) error {
 	return l.withMappings(ctx, id, func(ctx context.Context, in event.Integration) error {
 		return l.api.cfg.Contacts.Subscribe(ctx, l.api.editor(ctx, ""), in, patterns, w)
 	})
@@ -154,9 +153,6 @@ func (l Local) withMappings(ctx context.Context, id string, f func(context.Conte
 		return nil, f(ctx, e.Copy())
 	}))
 }
-
-// Problem describes an invalid field.
-type Problem = problem.Field
 
 // PortalLink creates a portal link (create-portal-link) for an admin. It keeps the owner's current channels, and its
 // session cannot answer for the owner. base is the node's URL for browsers, and is used if portal.url is not set.

@@ -11,12 +11,16 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Supplier is what the weddings say about an owner who works on them.
 type Supplier struct {
-	Owner             wedding.Owner
+	Owner             facts.Owner
 	Name, Role, Phone string
 	Channels          []string
 	Upcoming          int              // the number of weddings from today on, without cancelled ones
@@ -65,7 +69,7 @@ func (l Local) nameSuppliers(ctx context.Context, all []*Supplier) error {
 }
 
 // nameAndRole returns what an owner's contact says, without decoding its addresses.
-func (a *API) nameAndRole(owner wedding.Owner) (name, role string) {
+func (a *API) nameAndRole(owner facts.Owner) (name, role string) {
 	if a.registry == nil {
 		return "", ""
 	}
@@ -143,9 +147,9 @@ func (s *Supplier) complete(w *wedding.Wedding) {
 }
 
 // SupplierMethods returns the ways in which mappings reach a supplier. It has the same requirements as get-preflight.
-func (l Local) SupplierMethods(ctx context.Context, s *Supplier) (methods []wedding.Method, err error) {
+func (l Local) SupplierMethods(ctx context.Context, s *Supplier) (methods []tracking.Method, err error) {
 	err = l.asPlanner(ctx, func(context.Context) error {
-		methods = l.api.cfg.Weddings.Directory().Methods(&wedding.Wedding{}, &wedding.Participant{Owner: s.Owner, Channels: s.Channels})
+		methods = l.api.cfg.Weddings.Directory().Methods(&wedding.Wedding{}, &team.Participant{Owner: s.Owner, Channels: s.Channels})
 		return nil
 	})
 	return methods, err
@@ -154,8 +158,8 @@ func (l Local) SupplierMethods(ctx context.Context, s *Supplier) (methods []wedd
 // Readiness checks some weddings, whatever their dates. Unlike get-preflight, whose requirements it has, it does not ask
 // the nodes for the health of integrations. Problems is nil for a wedding that needs no more attention because
 // it is over or because everybody knows that it is cancelled.
-func (l Local) Readiness(ctx context.Context, weddings []Wedding) (all []*wedding.Readiness, err error) {
-	all = make([]*wedding.Readiness, len(weddings))
+func (l Local) Readiness(ctx context.Context, weddings []Wedding) (all []*readiness.Readiness, err error) {
+	all = make([]*readiness.Readiness, len(weddings))
 	err = l.asPlanner(ctx, func(ctx context.Context) error {
 		dir := l.api.cfg.Weddings.Directory()
 		g, ctx := job.WithContext(ctx)
@@ -168,21 +172,21 @@ func (l Local) Readiness(ctx context.Context, weddings []Wedding) (all []*weddin
 		}
 		return g.Wait()
 	})
-	return slices.DeleteFunc(all, func(r *wedding.Readiness) bool { return r == nil }), err
+	return slices.DeleteFunc(all, func(r *readiness.Readiness) bool { return r == nil }), err
 }
 
 // readinessOf returns nil if the wedding is missing or hidden.
-func (a *API) readinessOf(ctx context.Context, dir wedding.Directory, found *Wedding) (*wedding.Readiness, error) {
+func (a *API) readinessOf(ctx context.Context, dir wedding.Directory, found *Wedding) (*readiness.Readiness, error) {
 	w, _, err := a.readWedding(ctx, found.ID)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
 	r := cmp.Or(w.Readiness(dir, func(string) string { return "" }),
-		&wedding.Readiness{ID: found.ID, Couple: found.Couple, Start: found.Start, Place: found.Place, Status: found.Status})
+		&readiness.Readiness{ID: found.ID, Couple: found.Couple, Start: found.Start, Place: found.Place, Status: found.Status})
 	if w.Over(a.cfg.Now()) {
-		r = &wedding.Readiness{ID: r.ID, Couple: r.Couple, Start: r.Start, Place: r.Place, Status: r.Status, People: r.People, Confirmed: r.Confirmed}
+		r = &readiness.Readiness{ID: r.ID, Couple: r.Couple, Start: r.Start, Place: r.Place, Status: r.Status, People: r.People, Confirmed: r.Confirmed}
 	}
 	return r, nil
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/api"
@@ -237,8 +237,8 @@ func TestLists(t *testing.T) {
 	if a := n.do(t, "GET", "/api/mappings/m1", ""); a.code(t) != problem.MappingUnknown {
 		t.Errorf("deleted, and %s", a.body)
 	}
-	vendors := into[list[adapter.Description]](t, n.do(t, "GET", "/api/vendors", ""))
-	if len(vendors.Items) != len(adapter.Vendors()) || vendors.Items[0].Name == "" {
+	vendors := into[list[contract.Description]](t, n.do(t, "GET", "/api/vendors", ""))
+	if len(vendors.Items) != len(contract.Vendors()) || vendors.Items[0].Name == "" {
 		t.Errorf("vendors: %+v", vendors)
 	}
 	kinds := into[list[problem.Kind]](t, n.do(t, "GET", "/api/problems", ""))

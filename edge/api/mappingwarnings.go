@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -62,7 +62,7 @@ func (a *API) supports(t *event.Target, name string) (takes bool, types []string
 	if category.Custom() {
 		category = "" // only vendors without a category of their own can be in it
 	}
-	if slices.ContainsFunc(vendors.All(), func(d adapter.Description) bool { return d.Category == category && of(d.Vendor) }) {
+	if slices.ContainsFunc(vendors.All(), func(d contract.Description) bool { return d.Category == category && of(d.Vendor) }) {
 		return true, nil
 	}
 	return slices.ContainsFunc(a.targetIntegrations(*t), func(in event.Integration) bool { return of(in.Vendor) }), types

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
@@ -58,7 +59,7 @@ func checkMinorFacts(names []string) error {
 	if len(names) == 0 {
 		return nil
 	}
-	if err := wedding.CheckMinor(names); err != nil {
+	if err := facts.CheckMinor(names); err != nil {
 		return &event.FieldError{Field: minorFactsField, Reason: err.Error()}
 	}
 	if len(lists.Distinct(names)) < len(names) {

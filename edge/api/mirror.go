@@ -9,23 +9,21 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Write is one write from the product's database; see docs/build/outbox.md.
-type Write = mirror.Write
-
-// Writes are the writes of one transaction to one wedding, or to contacts.
-type Writes = mirror.Writes
-
 // Mirror carries out some writes as one change, with the handlers of the matching operations. It returns the reason for each
 // write that is wholly or partly invalid, and nil for the others. After an error, it must be called again with the same writes.
-func (a *API) Mirror(ctx context.Context, writes Writes) (refusals []error, err error) {
+func (a *API) Mirror(ctx context.Context, writes mirror.Writes) (refusals []error, err error) {
 	ctx, env := a.asOutbox(ctx)
 	return mirror.Apply(ctx, env, writes)
 }
@@ -79,7 +77,7 @@ func (a *API) listOutboxDifferences(ctx context.Context, in *outboxDifferencesIn
 // mirrorBackend implements [mirror.Backend] with the handlers. Each context must carry the caller.
 type mirrorBackend struct{ Local }
 
-func (b mirrorBackend) ReadWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
+func (b mirrorBackend) ReadWedding(ctx context.Context, id string) (*wedding.Wedding, facts.Owner, error) {
 	return b.api.findWedding(ctx, id)
 }
 
@@ -87,16 +85,16 @@ func (b mirrorBackend) WeddingOrNew(ctx context.Context, id string) (*wedding.We
 	return b.api.weddingOrNew(ctx, id)
 }
 
-func (b mirrorBackend) Edit(ctx context.Context, id string, fill func(*wedding.Wedding, *actors.WeddingEdit) error) error {
+func (b mirrorBackend) Edit(ctx context.Context, id string, fill func(*wedding.Wedding, *weddings.Edit) error) error {
 	return errOf(run(ctx, b.Local, "patch-wedding", func(ctx context.Context) (*struct{}, error) { return nil, b.editAndAudit(ctx, id, fill) }))
 }
 
 // errNoChange ends an edit that has nothing to do.
 var errNoChange = errors.New("nothing changes")
 
-func (b mirrorBackend) editAndAudit(ctx context.Context, id string, fill func(*wedding.Wedding, *actors.WeddingEdit) error) error {
+func (b mirrorBackend) editAndAudit(ctx context.Context, id string, fill func(*wedding.Wedding, *weddings.Edit) error) error {
 	var names []string
-	_, err := b.api.editWedding(ctx, &patchWeddingInput{ID: id}, func(w *wedding.Wedding, e *actors.WeddingEdit) error {
+	_, err := b.api.editWedding(ctx, &patchWeddingInput{ID: id}, func(w *wedding.Wedding, e *weddings.Edit) error {
 		err := fill(w, e)
 		names = slices.Sorted(maps.Keys(e.Changes))
 		if err == nil && len(names) == 0 {
@@ -126,12 +124,12 @@ func (b mirrorBackend) Field(name string) (known, isFact bool) {
 	return known, known && !isOption(name) && name != itemsField
 }
 
-func (b mirrorBackend) ReadFacts(changes wedding.Changes) (wedding.Changes, error) {
+func (b mirrorBackend) ReadFacts(changes facts.Changes) (facts.Changes, error) {
 	facts, _, err := WeddingChanges(changes).read(b.api.cfg.Publisher)
 	return facts, err
 }
 
-func (b mirrorBackend) ItemChanges(w *wedding.Wedding, items map[string]mirror.Fields) (wedding.Changes, error) {
+func (b mirrorBackend) ItemChanges(w *wedding.Wedding, items map[string]mirror.Fields) (facts.Changes, error) {
 	given := map[string]itemFields{}
 	for id, fields := range items {
 		given[id] = itemFields(fields)
@@ -139,8 +137,8 @@ func (b mirrorBackend) ItemChanges(w *wedding.Wedding, items map[string]mirror.F
 	return itemChanges(w, nil, given, true)
 }
 
-func (b mirrorBackend) PutParticipant(ctx context.Context, id, participant string, p Participant, notify bool) error {
-	store := func(ctx context.Context, in *putParticipantInput) (*wedding.Participant, error) {
+func (b mirrorBackend) PutParticipant(ctx context.Context, id, participant string, p resource.Participant, notify bool) error {
+	store := func(ctx context.Context, in *putParticipantInput) (*team.Participant, error) {
 		stored, err := b.api.storeParticipant(ctx, in)
 		return &stored, err
 	}
@@ -156,9 +154,9 @@ func (b mirrorBackend) RemoveParticipant(ctx context.Context, id, participant st
 	return errOf(call(ctx, b.Local, "delete-participant", b.api.deleteParticipant, in))
 }
 
-func (b mirrorBackend) PutContact(ctx context.Context, owner wedding.Owner, change ContactChange, email, mobile *string) error {
+func (b mirrorBackend) PutContact(ctx context.Context, owner facts.Owner, change resource.ContactChange, email, mobile *string) error {
 	put := func(ctx context.Context, in *changeContactInput) (*struct{}, error) {
-		edit := func(c *actors.Contact) error { return b.api.editContact(c, in.Body) }
+		edit := func(c *contacts.Contact) error { return b.api.editContact(c, in.Body) }
 		return nil, b.api.cfg.Contacts.Put(ctx, b.api.editor(ctx, "for a contact"), owner, edit, email, mobile)
 	}
 	return errOf(call(ctx, b.Local, "change-contact", put, &changeContactInput{ID: registry.ContactID(owner), Body: change}))

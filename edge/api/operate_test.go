@@ -11,9 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
@@ -48,7 +49,7 @@ func TestEngine(t *testing.T) {
 	if got := strings.Join(n.engine.told, ","); got != "reset b,reinstate b" {
 		t.Errorf("told %s", got)
 	}
-	n.engine.fail(actors.ErrNotOwned)
+	n.engine.fail(delivery.ErrNoLeaseholder)
 	for _, c := range [][2]string{{"POST", "reset-breaker"}, {"POST", "reinstate"}, {"GET", "health"}} {
 		if a := n.do(t, c[0], "/api/integrations/b/"+c[1], ""); a.status != 503 || a.code(t) != problem.EngineUnavailable || a.header.Get("Retry-After") != "1" {
 			t.Errorf("%s: %d %s", c[1], a.status, a.body)
@@ -118,8 +119,8 @@ func TestDeadLetters(t *testing.T) {
 		{"GET", "2", nil, problem.DeadLetterUnknown, 404},
 		{"DELETE", "2", nil, problem.DeadLetterUnknown, 404},
 		{"POST", "2/replay", fmt.Errorf("x: %w", journal.ErrNotFound), problem.DeadLetterUnknown, 404},
-		{"POST", "3/replay", fmt.Errorf("x: %w", &adapter.EncodeError{Field: "coupleId", Reason: "is missing"}), problem.ReplayImpossible, 409},
-		{"POST", "3/replay", fmt.Errorf("x: %w", actors.ErrUnknown), problem.ReplayImpossible, 409},
+		{"POST", "3/replay", fmt.Errorf("x: %w", &contract.EncodeError{Field: "coupleId", Reason: "is missing"}), problem.ReplayImpossible, 409},
+		{"POST", "3/replay", fmt.Errorf("x: %w", routing.ErrUnknown), problem.ReplayImpossible, 409},
 		{"POST", "3/replay", journal.ErrFull, problem.LogFull, 503},
 		{"GET", "x", nil, problem.FieldInvalid, 422},
 	} {

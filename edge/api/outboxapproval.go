@@ -11,12 +11,6 @@ import (
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
-// OutboxRemoval is a part of a [Write] that may have to wait for approval.
-type OutboxRemoval = mirror.OutboxRemoval
-
-// OutboxWait is a row of the outbox whose removals wait for approval.
-type OutboxWait = mirror.OutboxWait
-
 func (a *API) routeOutboxApproval(r router) {
 	handle(r, "list-outbox-removals", "GET /api/outbox/removals", a.listOutboxRemovals, needs(access.Admin),
 		"List the product's removals that wait for approval",
@@ -31,7 +25,7 @@ type outboxRemovalsInput struct {
 	Limit int    `query:"limit" minimum:"1" maximum:"500" default:"500" doc:"The number of entries on a page."`
 }
 
-func (a *API) listOutboxRemovals(ctx context.Context, in *outboxRemovalsInput) (*body[page[OutboxWait]], error) {
+func (a *API) listOutboxRemovals(ctx context.Context, in *outboxRemovalsInput) (*body[page[mirror.OutboxWait]], error) {
 	if err := requireOutbox(ctx, a.cfg.Outbox.Approvals != nil); err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/access"
@@ -107,8 +106,8 @@ func TestOwnerCannotRaiseLimits(t *testing.T) {
 // privatePreviews is an engine whose previews name the servers of a shared account.
 type privatePreviews struct{ api.Engine }
 
-func (privatePreviews) Preview(*event.Event, string) (actors.Preview, error) {
-	return actors.Preview{
+func (privatePreviews) Preview(*event.Event, string) (routing.Preview, error) {
+	return routing.Preview{
 		Sends: true, Request: &routing.PreviewRequest{URL: "http://private.example.com"},
 		Mail: &routing.PreviewMail{Server: "private.example.com:25", Text: "hello"},
 	}, nil

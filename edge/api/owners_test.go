@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
@@ -269,7 +269,7 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 		for _, item := range []string{"set-up", "pack-up"} {
 			into[api.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+owner+"-day/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+owner+`"]}`))
 		}
-		into[actors.Contact](t, n.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"`+owner+`"},"name":"`+owner+`"}`))
+		into[contacts.Contact](t, n.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"`+owner+`"},"name":"`+owner+`"}`))
 		n.engine.healths = append(n.engine.healths, event.Health{Integration: owner + "-crm", State: event.Healthy})
 		for range 2 {
 			must(t, n.journal.AddDeadLetter(t.Context(), &event.DeadLetter{

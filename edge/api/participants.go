@@ -8,19 +8,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 )
-
-// Participant is a supplier who works on a wedding.
-type Participant = resource.Participant
 
 type getParticipantInput struct {
 	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
@@ -37,7 +36,7 @@ type putParticipantInput struct {
 	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Participant string `path:"participant" doc:"The participant's id, which is usually the supplier's id."`
 	Notify      string `query:"notify" enum:"true,false" doc:"Whether the participant is sent an introduction, and from then on whatever they lack. Default: true. An earlier false stays, unless the body has email or mobile."`
-	Body        Participant
+	Body        resource.Participant
 }
 
 type conflictInput struct {
@@ -65,10 +64,10 @@ func (a *API) routeParticipants(r router) {
 
 // participantView includes the ways to reach a participant only for a planner. It leaves out a contact's role, which a client
 // that sends the participant back would make the wedding's.
-func (a *API) participantView(ctx context.Context, w *wedding.Wedding, p *wedding.Participant) Participant {
-	out := Participant{ID: p.ID, Role: p.OwnRole(), Name: p.Name, Owner: p.Owner, Channels: p.ChannelsOrDefault()}
+func (a *API) participantView(ctx context.Context, w *wedding.Wedding, p *team.Participant) resource.Participant {
+	out := resource.Participant{ID: p.ID, Role: p.OwnRole(), Name: p.Name, Owner: p.Owner, Channels: p.ChannelsOrDefault()}
 	if callerOf(ctx).Plans() {
-		c, dir := a.cfg.Contacts.Of(actors.ContactEditor{}, p.Owner), a.cfg.Weddings.Directory()
+		c, dir := a.cfg.Contacts.Of(contacts.Editor{}, p.Owner), a.cfg.Weddings.Directory()
 		if out.Email, out.Mobile = c.First(event.AddressEmail), c.First(event.AddressPhone); p.Phone != "" {
 			out.Phone = wedding.Completed(dir, p, dir.Methods(w, p)).Phone
 		}
@@ -76,12 +75,12 @@ func (a *API) participantView(ctx context.Context, w *wedding.Wedding, p *weddin
 	return out
 }
 
-func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[page[Participant]], error) {
+func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[page[resource.Participant]], error) {
 	w, viewer, err := a.visibleWedding(ctx, in.ID)
 	if err != nil {
 		return nil, err
 	}
-	var items []Participant
+	var items []resource.Participant
 	for _, p := range w.Active() {
 		if seesParticipant(callerOf(ctx).Caller, viewer, p) {
 			items = append(items, a.participantView(ctx, w, p))
@@ -90,14 +89,14 @@ func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[pag
 	return listed(items, ""), nil
 }
 
-func (a *API) getParticipant(ctx context.Context, in *getParticipantInput) (*body[Participant], error) {
+func (a *API) getParticipant(ctx context.Context, in *getParticipantInput) (*body[resource.Participant], error) {
 	w, viewer, err := a.visibleWedding(ctx, in.ID)
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range w.Active() {
 		if p.ID == in.Participant && seesParticipant(callerOf(ctx).Caller, viewer, p) {
-			return &body[Participant]{a.participantView(ctx, w, p)}, nil
+			return &body[resource.Participant]{a.participantView(ctx, w, p)}, nil
 		}
 	}
 	return nil, unknownParticipant(in.ID, in.Participant)
@@ -109,7 +108,7 @@ func unknownParticipant(id, participant string) error {
 
 const decidesParticipants = "only the product decides who works on a wedding"
 
-func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*body[Participant], error) {
+func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*body[resource.Participant], error) {
 	if callerOf(ctx).Plans() { // any other caller is refused below
 		if err := a.requireWedding(ctx, in.ID); err != nil {
 			return nil, err
@@ -123,14 +122,14 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*bod
 	if err != nil {
 		return nil, err
 	}
-	if at := slices.IndexFunc(w.Active(), func(stored *wedding.Participant) bool { return stored.ID == p.ID }); at >= 0 {
+	if at := slices.IndexFunc(w.Active(), func(stored *team.Participant) bool { return stored.ID == p.ID }); at >= 0 {
 		p = *w.Active()[at] // it may have kept its channels
 	}
-	return &body[Participant]{a.participantView(ctx, w, &p)}, nil
+	return &body[resource.Participant]{a.participantView(ctx, w, &p)}, nil
 }
 
 // storeParticipant is like putParticipant, but creates the wedding if necessary, and does not read the result back.
-func (a *API) storeParticipant(ctx context.Context, in *putParticipantInput) (p wedding.Participant, err error) {
+func (a *API) storeParticipant(ctx context.Context, in *putParticipantInput) (p team.Participant, err error) {
 	defer func() {
 		a.audit(ctx, nil, "wedding.participant.put", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
 	}()
@@ -158,8 +157,8 @@ func (a *API) storeParticipant(ctx context.Context, in *putParticipantInput) (p 
 }
 
 // confine refuses the channels that a participant whom an agency adds does not have already.
-func (a *API) confine(w *wedding.Wedding, p *wedding.Participant) error {
-	has := cmp.Or(w.ParticipantOf(p.Owner), &wedding.Participant{Owner: p.Owner}).ChannelsOrDefault()
+func (a *API) confine(w *wedding.Wedding, p *team.Participant) error {
+	has := cmp.Or(w.ParticipantOf(p.Owner), &team.Participant{Owner: p.Owner}).ChannelsOrDefault()
 	if at := slices.IndexFunc(p.Channels, func(channel string) bool { return !slices.Contains(has, channel) }); at >= 0 {
 		return &event.FieldError{Field: "channels", Reason: fmt.Sprintf("an agency cannot choose the channel %q; leave the channels out", p.Channels[at])}
 	}
@@ -175,10 +174,10 @@ func choice(text string) *bool {
 }
 
 // readParticipant validates and sanitizes a participant.
-func (a *API) readParticipant(id string, in Participant) (wedding.Participant, error) {
-	p := wedding.Participant{ID: id, Phone: strings.TrimSpace(in.Phone), Owner: in.Owner, Channels: lists.Distinct(in.Channels)}
+func (a *API) readParticipant(id string, in resource.Participant) (team.Participant, error) {
+	p := team.Participant{ID: id, Phone: strings.TrimSpace(in.Phone), Owner: in.Owner, Channels: lists.Distinct(in.Channels)}
 	if len(p.Owner) == 0 {
-		p.Owner = wedding.Owner{wedding.SupplierVar: id}
+		p.Owner = facts.Owner{facts.SupplierVar: id}
 	}
 	switch {
 	case !event.ValidSegment(id):
@@ -187,7 +186,7 @@ func (a *API) readParticipant(id string, in Participant) (wedding.Participant, e
 		return p, problem.New(problem.FieldInvalid, "the id %.80q in the body does not match %.80q in the path", in.ID, id)
 	case p.Phone != "" && (!address.ResemblesPhone(p.Phone) || !strings.ContainsAny(p.Phone, "123456789")):
 		return p, &event.FieldError{Field: "phone", Reason: fmt.Sprintf("%q must be a phone number, such as +49 171 2345678", p.Phone)}
-	case in.Prefers != "" && (in.Email+in.Mobile == "" || !adapter.ReachByKind(in.Prefers).Personal()):
+	case in.Prefers != "" && (in.Email+in.Mobile == "" || !contract.ReachByKind(in.Prefers).Personal()):
 		return p, &event.FieldError{Field: "prefers", Reason: fmt.Sprintf("%q must be the kind of an address in the same request, such as email or sms", in.Prefers)}
 	case p.Owner.Couple() != "":
 		return p, &event.FieldError{Field: "owner", Reason: "names a couple; a participant is a supplier, such as supplierId=42"}
@@ -212,7 +211,7 @@ func (a *API) deleteParticipant(ctx context.Context, in *participantInput) (_ *s
 	if _, err := a.managedWedding(ctx, in.ID, decidesParticipants); err != nil {
 		return nil, err
 	}
-	if err = a.cfg.Weddings.Dismiss(ctx, in.ID, in.Participant, choice(in.Notify)); errors.Is(err, wedding.ErrNotFound) {
+	if err = a.cfg.Weddings.Dismiss(ctx, in.ID, in.Participant, choice(in.Notify)); errors.Is(err, facts.ErrNotFound) {
 		err = unknownParticipant(in.ID, in.Participant)
 	}
 	return &struct{}{}, err
@@ -223,24 +222,24 @@ func (a *API) dismissConflict(ctx context.Context, in *conflictInput) (_ *struct
 	if _, err := a.managedWedding(ctx, in.ID, "conflicts are for the planner to decide"); err != nil {
 		return nil, err
 	}
-	if err = a.cfg.Weddings.DismissConflict(ctx, in.ID, in.Fact); errors.Is(err, wedding.ErrNotFound) {
+	if err = a.cfg.Weddings.DismissConflict(ctx, in.ID, in.Fact); errors.Is(err, facts.ErrNotFound) {
 		err = problem.New(problem.ConflictUnknown, "wedding %q has no conflict about %q", in.ID, in.Fact)
 	}
 	return &struct{}{}, err
 }
 
 // Participants returns the suppliers who work on a wedding (get-participants).
-func (l Local) Participants(ctx context.Context, id string) ([]Participant, error) {
+func (l Local) Participants(ctx context.Context, id string) ([]resource.Participant, error) {
 	return items(call(ctx, l, "get-participants", l.api.listParticipants, &weddingInput{id}))
 }
 
 // PutParticipant adds or updates the participant with p's id (put-participant).
-func (l Local) PutParticipant(ctx context.Context, id string, p Participant) (Participant, error) {
+func (l Local) PutParticipant(ctx context.Context, id string, p resource.Participant) (resource.Participant, error) {
 	return bodyOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "", p}))
 }
 
 // IntroduceParticipant is like PutParticipant, but notifies even a participant who was added with notify=false.
-func (l Local) IntroduceParticipant(ctx context.Context, id string, p Participant) error {
+func (l Local) IntroduceParticipant(ctx context.Context, id string, p resource.Participant) error {
 	return errOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "true", p}))
 }
 
@@ -256,16 +255,16 @@ func (l Local) DismissConflict(ctx context.Context, id, fact string) error {
 
 // RenameParticipant changes a participant's name and role (put-participant). Her contact gets the new name too, if it has the old one
 // and the caller manages it.
-func (l Local) RenameParticipant(ctx context.Context, id string, p Participant, name, role string) error {
-	_, err := run(ctx, l, "put-participant", func(ctx context.Context) (actors.Contact, error) {
-		renamed := Participant{Name: name, Role: role, Phone: p.Phone, Owner: p.Owner, Channels: p.Channels}
+func (l Local) RenameParticipant(ctx context.Context, id string, p resource.Participant, name, role string) error {
+	_, err := run(ctx, l, "put-participant", func(ctx context.Context) (contacts.Contact, error) {
+		renamed := resource.Participant{Name: name, Role: role, Phone: p.Phone, Owner: p.Owner, Channels: p.Channels}
 		stored, err := l.api.storeParticipant(ctx, &putParticipantInput{id, p.ID, "", renamed})
 		by := l.api.editor(ctx, "given with a participant")
 		c := l.api.cfg.Contacts.Of(by, p.Owner)
 		if err != nil || c.ID == "" || c.Name != p.Name || c.Name == stored.Name {
 			return c, err
 		}
-		return l.api.cfg.Contacts.Change(ctx, by, c.ID, func(c *actors.Contact) error {
+		return l.api.cfg.Contacts.Change(ctx, by, c.ID, func(c *contacts.Contact) error {
 			c.Name = stored.Name
 			return nil
 		})

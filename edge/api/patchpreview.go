@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // NotifiedRecipient is a delivery that a change of a wedding would cause.
@@ -36,7 +37,7 @@ type WeddingClash struct {
 // previewPatch returns the result of a dry run. It changes the plan's copy of the wedding. messages is only for a planner.
 func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (out PatchedWedding, err error) {
 	out = PatchedWedding{DryRun: true, Proposed: p.Proposed, Notified: []NotifiedRecipient{}, Unreached: []string{}}
-	participants := slices.DeleteFunc(p.wedding.Active(), func(one *wedding.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
+	participants := slices.DeleteFunc(p.wedding.Active(), func(one *team.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
 	reached := map[string]bool{}
 	told := map[string]bool{} // by person
 	assessed := p.wedding.Assess(a.cfg.Weddings.Directory())
@@ -68,7 +69,7 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 		out.Optional = append([]string{}, impact.Optional...)
 		out.Suggested = append([]string{}, impact.Suggested...)
 		for _, row := range impact.Review {
-			at := slices.IndexFunc(participants, func(one *wedding.Participant) bool { return one.ID == row.Participant })
+			at := slices.IndexFunc(participants, func(one *team.Participant) bool { return one.ID == row.Participant })
 			if at >= 0 {
 				row.Told = told[participants[at].PersonKey()]
 				out.Review = append(out.Review, row)
@@ -88,9 +89,9 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 
 // clashes returns the other weddings that participants have on their days at w, among those that the caller may see. An
 // agency learns only the dates of the others.
-func (a *API) clashes(ctx context.Context, w *wedding.Wedding, participants []*wedding.Participant) ([]WeddingClash, error) {
+func (a *API) clashes(ctx context.Context, w *wedding.Wedding, participants []*team.Participant) ([]WeddingClash, error) {
 	c, all := callerOf(ctx).Caller, []WeddingClash{}
-	err := a.cfg.Weddings.EachClash(ctx, w, participants, func(p *wedding.Participant, other *wedding.Entry, there *wedding.Participant) {
+	err := a.cfg.Weddings.EachClash(ctx, w, participants, func(p *team.Participant, other *wedding.Entry, there *team.Participant) {
 		if viewer, ok := viewerOf(c, other); ok && seesParticipant(c, viewer, there) {
 			all = append(all, WeddingClash{p.ID, other.ID, other.Couple, other.Start, a.sharedDate(ctx, w.WorkDates(p), other, there)})
 		} else if c.Agency() != "" {
@@ -109,7 +110,7 @@ func (l Local) Clashes(ctx context.Context, id, participant string) (all []Weddi
 			return err
 		}
 		if p := w.ParticipantByID(participant); p != nil {
-			all, err = l.api.clashes(ctx, w, []*wedding.Participant{p})
+			all, err = l.api.clashes(ctx, w, []*team.Participant{p})
 		}
 		return err
 	})
@@ -117,7 +118,7 @@ func (l Local) Clashes(ctx context.Context, id, participant string) (all []Weddi
 }
 
 // sharedDate returns the first of some dates on which a participant also works at another wedding.
-func (a *API) sharedDate(ctx context.Context, dates []string, other *wedding.Entry, there *wedding.Participant) string {
+func (a *API) sharedDate(ctx context.Context, dates []string, other *wedding.Entry, there *team.Participant) string {
 	if w, err := a.cfg.Weddings.Get(ctx, other.ID); err == nil { // if it has just been erased, its day will do
 		busy := w.WorkDates(there)
 		if at := slices.IndexFunc(dates, func(date string) bool { return slices.Contains(busy, date) }); at >= 0 {

@@ -10,9 +10,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -35,21 +38,21 @@ type patchWeddingInput struct {
 // PatchedWedding is a wedding after a change, or as it would be after a dry run.
 type PatchedWedding struct {
 	wedding.View
-	Events    []actors.PublishedEvent `json:"events,omitzero" nullable:"false" doc:"The published events, on the channels that the caller may know about. Empty if no value changed. Omitted in a dry run."`
-	Proposed  []string                `json:"proposed,omitempty" doc:"The facts that were not changed, such as start or item:set-up, because the sender may only propose them. The planner is asked to accept their new values."`
-	Pending   bool                    `json:"pending,omitempty" doc:"The change is published, but could not be saved yet, so reading the wedding shows the old values for now."`
-	DryRun    bool                    `json:"dryRun,omitempty"`
-	Past      bool                    `json:"past,omitempty" doc:"In a dry run, the change moves an upcoming wedding to a day in the past."`
-	Notified  []NotifiedRecipient     `json:"notified,omitzero" nullable:"false" doc:"In a dry run, the deliveries that the change would cause."`
-	Messages  []PreviewedMessage      `json:"messages,omitempty" doc:"In a dry run with messages=true, what each person would read."`
-	Unreached []string                `json:"unreached,omitzero" nullable:"false" doc:"In a dry run, the affected participants that no delivery would reach."`
-	Clashes   []WeddingClash          `json:"clashes,omitzero" nullable:"false" doc:"In a dry run, the participants' other weddings on the days that they work at this one."`
+	Events    []keeper.Published  `json:"events,omitzero" nullable:"false" doc:"The published events, on the channels that the caller may know about. Empty if no value changed. Omitted in a dry run."`
+	Proposed  []string            `json:"proposed,omitempty" doc:"The facts that were not changed, such as start or item:set-up, because the sender may only propose them. The planner is asked to accept their new values."`
+	Pending   bool                `json:"pending,omitempty" doc:"The change is published, but could not be saved yet, so reading the wedding shows the old values for now."`
+	DryRun    bool                `json:"dryRun,omitempty"`
+	Past      bool                `json:"past,omitempty" doc:"In a dry run, the change moves an upcoming wedding to a day in the past."`
+	Notified  []NotifiedRecipient `json:"notified,omitzero" nullable:"false" doc:"In a dry run, the deliveries that the change would cause."`
+	Messages  []PreviewedMessage  `json:"messages,omitempty" doc:"In a dry run with messages=true, what each person would read."`
+	Unreached []string            `json:"unreached,omitzero" nullable:"false" doc:"In a dry run, the affected participants that no delivery would reach."`
+	Clashes   []WeddingClash      `json:"clashes,omitzero" nullable:"false" doc:"In a dry run, the participants' other weddings on the days that they work at this one."`
 
 	Asked     []string `json:"asked,omitzero" nullable:"false" doc:"In a planner's dry run, the ids of the recipients who would have to confirm the change."`
 	Optional  []string `json:"optional,omitzero" nullable:"false" doc:"In a planner's dry run, those whom confirm can ask or spare."`
 	Suggested []string `json:"suggested,omitzero" nullable:"false" doc:"In a planner's dry run, a value for confirm: those of optional whose work probably changes."`
 
-	Review []wedding.ReviewRow `json:"review,omitempty" doc:"In a planner's dry run, what the change means for each supplier."`
+	Review []editing.ReviewRow `json:"review,omitempty" doc:"In a planner's dry run, what the change means for each supplier."`
 }
 
 func (a *API) routePatchWedding(r router) {
@@ -70,7 +73,7 @@ func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *chang
 	if err != nil {
 		return nil, err
 	}
-	return a.editWedding(ctx, in, func(w *wedding.Wedding, e *actors.WeddingEdit) (err error) {
+	return a.editWedding(ctx, in, func(w *wedding.Wedding, e *weddings.Edit) (err error) {
 		e.Combine, e.Together = in.Combine, in.Together
 		e.Silent = in.silent
 		e.Note, e.Sends = in.Body.note(), changes[draftField] != nil
@@ -92,7 +95,7 @@ func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *chang
 }
 
 // editWedding carries out the edit that fill describes for the current version of a wedding.
-func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *actors.WeddingEdit) error) (*changed[PatchedWedding], error) {
+func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *weddings.Edit) error) (*changed[PatchedWedding], error) {
 	for first := true; ; first = false { // it repeats only if another change has succeeded
 		p, err := a.planAfterAccepted(ctx, in, fill)
 		if err != nil {
@@ -105,15 +108,15 @@ func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(
 			out.Body.Past = p.Past
 			return out, err
 		case len(p.Events) == 0:
-			out.Body = PatchedWedding{View: *p.wedding.View(p.viewer), Events: []actors.PublishedEvent{}}
+			out.Body = PatchedWedding{View: *p.wedding.View(p.viewer), Events: []keeper.Published{}}
 			return out, nil
 		case first:
 			if err := a.cfg.Throttle(senderOf(p.who), len(p.Events)*len(p.Channels)); err != nil {
 				return nil, err
 			}
 		}
-		done, err := a.cfg.Weddings.Publish(ctx, in.ID, p.stored, p.WeddingDraft)
-		if errors.Is(err, wedding.ErrChanged) {
+		done, err := a.cfg.Weddings.Publish(ctx, in.ID, p.stored, p.PreparedEdit)
+		if errors.Is(err, facts.ErrChanged) {
 			continue
 		}
 		if err != nil {
@@ -122,7 +125,7 @@ func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(
 		if done.Unsaved || len(done.Published) == 0 {
 			out.Status = http.StatusAccepted
 		}
-		shown := slices.DeleteFunc(append([]actors.PublishedEvent{}, done.Published...), func(e actors.PublishedEvent) bool { return !p.shows(e.Channel) })
+		shown := slices.DeleteFunc(append([]keeper.Published{}, done.Published...), func(e keeper.Published) bool { return !p.shows(e.Channel) })
 		out.ETag, out.Body = etag(done.View.Version), PatchedWedding{View: *done.View, Events: shown, Proposed: p.Proposed, Pending: done.Unsaved}
 		return out, nil
 	}
@@ -130,20 +133,20 @@ func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(
 
 // patchPlan holds the events that change one version of a wedding.
 type patchPlan struct {
-	actors.WeddingDraft
+	weddings.PreparedEdit
 	who     *access.Caller
-	viewer  wedding.Owner // also the events' author
+	viewer  facts.Owner // also the events' author
 	wedding *wedding.Wedding
 	stored  uint64 // the version in the store, which may lack published changes
 }
 
 // planAfterAccepted plans a patch so that it follows every event that has been accepted, even if routing is behind.
-func (a *API) planAfterAccepted(ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *actors.WeddingEdit) error) (*patchPlan, error) {
+func (a *API) planAfterAccepted(ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *weddings.Edit) error) (*patchPlan, error) {
 	p, err := a.planPatch(ctx, in, fill)
 	if err != nil {
 		return nil, err
 	}
-	unrouted, err := a.cfg.Weddings.Unrouted(ctx, p.WeddingDraft)
+	unrouted, err := a.cfg.Weddings.Unrouted(ctx, p.PreparedEdit)
 	if err != nil {
 		return nil, err
 	}
@@ -154,11 +157,11 @@ func (a *API) planAfterAccepted(ctx context.Context, in *patchWeddingInput, fill
 }
 
 func (a *API) planPatch(
-	ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *actors.WeddingEdit) error, unrouted ...*wedding.Statement,
+	ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *weddings.Edit) error, unrouted ...*facts.Statement,
 ) (*patchPlan, error) {
 	who := callerOf(ctx).Caller
 	w, viewer, err := a.readWedding(ctx, in.ID)
-	exists := !errors.Is(err, wedding.ErrNotFound)
+	exists := !errors.Is(err, facts.ErrNotFound)
 	otherOwner := len(viewer) > 0 && viewer.Couple() == "" // neither the product nor the couple
 	if !exists {
 		w, err = a.firstRecord(ctx, in.ID, err)
@@ -169,7 +172,7 @@ func (a *API) planPatch(
 		return nil, err
 	}
 	p := &patchPlan{who: who, viewer: viewer, wedding: w, stored: w.Version}
-	edit := actors.WeddingEdit{ID: in.ID, Author: p.viewer, Prepare: func(channel, eventType string, payload json.RawMessage) (*event.Event, error) {
+	edit := weddings.Edit{ID: in.ID, Author: p.viewer, Prepare: func(channel, eventType string, payload json.RawMessage) (*event.Event, error) {
 		return a.cfg.Publisher.Prepare(ingest.Draft{Channel: channel, Type: eventType, Payload: payload, Source: "api", Caller: who.Actor(), TraceParent: in.TraceParent})
 	}}
 	if err := a.cfg.Weddings.AddUnapplied(ctx, p.wedding); err != nil {
@@ -185,13 +188,13 @@ func (a *API) planPatch(
 	if err != nil {
 		return nil, err
 	}
-	p.WeddingDraft, err = a.cfg.Weddings.Draft(p.wedding, edit)
+	p.PreparedEdit, err = a.cfg.Weddings.Draft(p.wedding, edit)
 	createsNothing := func() bool { return len(p.Events) == 0 && p.wedding.Version == 0 && !exists }
 	_, forbidden := errors.AsType[*event.RefusalError](err)
 	switch {
 	case forbidden:
 		return nil, problem.New(problem.UpdateForbidden, "%v", err)
-	case errors.Is(err, actors.ErrNoChannel):
+	case errors.Is(err, weddings.ErrNoChannel):
 		return nil, problem.New(problem.FieldInvalid, "the wedding has no channel to publish on, because its id %.140q cannot be part of a channel's name; add a participant first", in.ID)
 	case err == nil && createsNothing():
 		return nil, problem.New(problem.FieldInvalid, "there is no wedding %q yet; to create it, also give a fact such as couple or start", in.ID)

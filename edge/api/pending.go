@@ -7,10 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
@@ -80,13 +82,13 @@ func (a *API) giveUp(ctx context.Context, in *deliveryInput) (_ *struct{}, err e
 	if at < 0 || !a.seesPending(callerOf(ctx), &all[at]) {
 		return nil, problem.New(problem.DeliveryUnknown, "delivery %.80q is not among the pending deliveries; it may have finished, or be only seconds old", in.ID)
 	}
-	integration := all[at].Integration
-	owner = a.ownerOf(ctx, integration)
-	err = a.cfg.Engine.GiveUp(ctx, integration, in.ID)
-	if errors.Is(err, actors.ErrCannotGiveUp) {
+	id := all[at].Integration
+	owner = a.ownerOf(ctx, id)
+	err = a.cfg.Engine.GiveUp(ctx, id, in.ID)
+	if errors.Is(err, delivery.ErrCannotGiveUp) {
 		return nil, problem.New(problem.GiveUpImpossible, "%v", err)
 	}
-	return nil, notFoundAsProblem(err, integration)
+	return nil, notFoundAsProblem(err, id)
 }
 
 func (a *API) findWaiting(ctx context.Context, in *WaitingSought) (*body[page[waitingDelivery]], error) {
@@ -141,7 +143,7 @@ func (a *API) waitingWithID(ctx context.Context, id string) *waitingDelivery {
 
 // explainer is an Engine that can say why deliveries wait.
 type explainer interface {
-	Explain(ctx context.Context, deliveries []*actors.Progress)
+	Explain(ctx context.Context, deliveries []*status.Progress)
 }
 
 func (a *API) addHolds(ctx context.Context, all []waitingDelivery) {
@@ -149,8 +151,8 @@ func (a *API) addHolds(ctx context.Context, all []waitingDelivery) {
 	if !ok {
 		return
 	}
-	asked := lists.Map(all, func(d waitingDelivery) *actors.Progress {
-		return &actors.Progress{ID: d.ID, Integration: d.Integration, NextAttempt: d.HeldUntil}
+	asked := lists.Map(all, func(d waitingDelivery) *status.Progress {
+		return &status.Progress{ID: d.ID, Integration: d.Integration, NextAttempt: d.HeldUntil}
 	})
 	engine.Explain(ctx, asked)
 	for i := range all {
@@ -183,7 +185,7 @@ func (in *WaitingSought) selects(d *waitingDelivery, ids []string) bool {
 }
 
 // integrationOwner returns the owner of an integration, or nil if there is none.
-func (a *API) integrationOwner(id string) wedding.Owner {
+func (a *API) integrationOwner(id string) facts.Owner {
 	if e, ok := a.cfg.Integrations.Lookup(id); ok {
 		return e.Integration.Principal()
 	}
@@ -205,8 +207,8 @@ func (l Local) GiveUp(ctx context.Context, id string) error {
 
 // HoldsOf returns, by address, why a wedding's oldest pending delivery waits (get-wedding). An address without a To stands for all of
 // its integration's recipients. A hold has no texts, because those may quote a vendor. The caller must have read the wedding.
-func (l Local) HoldsOf(ctx context.Context, weddingID string) (map[wedding.Address]*event.Hold, error) {
-	return run(ctx, l, "get-wedding", func(ctx context.Context) (map[wedding.Address]*event.Hold, error) {
+func (l Local) HoldsOf(ctx context.Context, weddingID string) (map[tracking.Address]*event.Hold, error) {
+	return run(ctx, l, "get-wedding", func(ctx context.Context) (map[tracking.Address]*event.Hold, error) {
 		all, err := l.api.cfg.Incidents.Pending(ctx)
 		viewer := weddingViewer(callerOf(ctx).Caller)
 		var own []waitingDelivery
@@ -216,10 +218,10 @@ func (l Local) HoldsOf(ctx context.Context, weddingID string) (map[wedding.Addre
 			}
 		}
 		l.api.addHolds(ctx, own)
-		holds := map[wedding.Address]*event.Hold{}
+		holds := map[tracking.Address]*event.Hold{}
 		for _, d := range slices.Backward(own) {
 			if h := d.Hold; h != nil {
-				holds[wedding.Address{Integration: d.Integration, To: d.recipient}] = &event.Hold{Reason: h.Reason, Of: h.Of, Since: h.Since, Until: h.Until}
+				holds[tracking.Address{Integration: d.Integration, To: d.recipient}] = &event.Hold{Reason: h.Reason, Of: h.Of, Since: h.Since, Until: h.Until}
 			}
 		}
 		return holds, err

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -172,7 +172,7 @@ func (a *API) mailThrough(ctx context.Context, in event.Integration, settings ma
 	in.Settings, _ = json.Marshal(settings) // text cannot fail
 	payload, _ := json.Marshal(fields)
 	attempt, err := a.cfg.Engine.Tell(ctx, a.cfg.Mappings.Draft(in), event.Event{Type: eventType, Payload: payload})
-	if err == nil && attempt.Verdict != adapter.KindDelivered.String() {
+	if err == nil && attempt.Verdict != contract.KindDelivered.String() {
 		err = fmt.Errorf("the mail account did not send it (%s)", attempt.Reason)
 	}
 	return err

@@ -12,7 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -82,10 +82,10 @@ func (a *API) conditional(op *huma.Operation, h http.HandlerFunc) http.HandlerFu
 
 func (a *API) matchWedding(ctx context.Context, id, ifMatch string) (uint64, error) {
 	w, _, err := a.readWedding(ctx, id)
-	if errors.Is(err, wedding.ErrNotFound) && checkVersion(ifMatch, 0, false) == nil {
+	if errors.Is(err, facts.ErrNotFound) && checkVersion(ifMatch, 0, false) == nil {
 		return 0, nil
 	}
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return 0, unknownWedding(id)
 	}
 	if err != nil {

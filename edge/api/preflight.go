@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -15,7 +15,7 @@ type preflightInput struct {
 
 // PublishedPreflight is a preflight that was published as an event.
 type PublishedPreflight struct {
-	wedding.Preflight
+	readiness.Preflight
 	EventID string `json:"eventId"`
 	Routed  bool   `json:"routed" doc:"Whether a mapping sends the event to the planner."`
 }
@@ -29,18 +29,18 @@ func (a *API) routePreflight(r router) {
 		details("Publishes wedding.preflight on wedsync:planner:preflight, which reaches the planner's email address and any mapping of that channel."+plannersOnlyDoc))
 }
 
-func (a *API) getPreflight(ctx context.Context, in *preflightInput) (*body[*wedding.Preflight], error) {
+func (a *API) getPreflight(ctx context.Context, in *preflightInput) (*body[*readiness.Preflight], error) {
 	if err := requirePlanner(ctx, plannersOnly); err != nil {
 		return nil, err
 	}
-	if in.Days < 0 || in.Days > wedding.MaxPreflightDays {
-		return nil, problem.New(problem.FieldInvalid, "days %d must be between 0 and %d", in.Days, wedding.MaxPreflightDays)
+	if in.Days < 0 || in.Days > readiness.MaxPreflightDays {
+		return nil, problem.New(problem.FieldInvalid, "days %d must be between 0 and %d", in.Days, readiness.MaxPreflightDays)
 	}
 	if a.cfg.Weddings == nil {
-		return &body[*wedding.Preflight]{wedding.NewPreflight(in.Days, nil)}, nil
+		return &body[*readiness.Preflight]{readiness.NewPreflight(in.Days, nil)}, nil
 	}
 	p, err := a.weddings(ctx).Preflight(ctx, in.Days, a.cfg.Engine.Healths)
-	return &body[*wedding.Preflight]{p}, err
+	return &body[*readiness.Preflight]{p}, err
 }
 
 func (a *API) publishPreflight(ctx context.Context, in *preflightInput) (_ *body[PublishedPreflight], err error) {
@@ -60,13 +60,13 @@ func (a *API) publishPreflight(ctx context.Context, in *preflightInput) (_ *body
 }
 
 // Preflight checks the weddings from today until some days later (get-preflight).
-func (l Local) Preflight(ctx context.Context, days int) (*wedding.Preflight, error) {
+func (l Local) Preflight(ctx context.Context, days int) (*readiness.Preflight, error) {
 	return bodyOf(call(ctx, l, "get-preflight", l.api.getPreflight, &preflightInput{days}))
 }
 
 // Glance approximates [Local.Preflight] for one page of weddings, and [Local.Attention] for up to limit weddings. The preflight is
 // nil if the whole one would not take much longer; see [actors.Weddings.Glance]. It has the same requirements as get-preflight.
-func (l Local) Glance(ctx context.Context, days, page, size, limit int) (p *wedding.Preflight, needy Attention, err error) {
+func (l Local) Glance(ctx context.Context, days, page, size, limit int) (p *readiness.Preflight, needy Attention, err error) {
 	err = l.asPlanner(ctx, func(ctx context.Context) (err error) {
 		weddings := l.api.weddings(ctx)
 		if p, err = weddings.Glance(ctx, days, page, size); p != nil {

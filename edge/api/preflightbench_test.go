@@ -12,6 +12,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 const (
@@ -25,9 +30,9 @@ const (
 func seasonWedding(number int, now time.Time) (*wedding.Wedding, error) {
 	w := &wedding.Wedding{V: event.Version, ID: fmt.Sprint("c", number)}
 	day := now.UTC().AddDate(0, 0, 1+number%seasonDays).Format(time.DateOnly)
-	var last wedding.Statement
+	var last facts.Statement
 	for i, hour := range []string{"15", "16"} {
-		last = wedding.Statement{IDs: []string{w.ID}, Source: "api", Channel: "couple:updates:" + w.ID}
+		last = facts.Statement{IDs: []string{w.ID}, Source: "api", Channel: "couple:updates:" + w.ID}
 		last.Read(&event.Event{
 			Seq: uint64(2*number + i + 1), Channel: last.Channel, Type: "timeline.updated", OccurredAt: now, AcceptedAt: now,
 			Payload: fmt.Appendf(nil, `{"coupleName":"Couple %d","ceremonyTime":"%sT%s:00:00+02:00","venue":"Old Mill","guestCount":80}`, number, day, hour),
@@ -36,15 +41,15 @@ func seasonWedding(number int, now time.Time) (*wedding.Wedding, error) {
 	}
 	for i := range seasonPeople {
 		id := fmt.Sprint("s", i+seasonPeople*rand.N(seasonSuppliers/seasonPeople))
-		p := wedding.Participant{ID: id, Role: "florist", Name: "Supplier " + id, Owner: wedding.Owner{"supplierId": id}, Channels: []string{"supplier:dashboard:" + id}}
+		p := team.Participant{ID: id, Role: "florist", Name: "Supplier " + id, Owner: facts.Owner{"supplierId": id}, Channels: []string{"supplier:dashboard:" + id}}
 		if err := w.SetParticipant(p, now); err != nil {
 			return nil, err
 		}
-		r := w.Recipient(wedding.Address{Integration: id, To: id + "@suppliers.example"})
+		r := w.Recipient(tracking.Address{Integration: id, To: id + "@suppliers.example"})
 		r.Owner, r.Personal, r.DeliveredAt = p.Owner, true, now
 		r.Stated(event.Content{Facts: last.Facts})
 		if i%10 > 0 {
-			if err := w.Answer(p.PersonKey(), w.Version, wedding.Answer{Via: "link", At: now}); err != nil {
+			if err := w.Answer(p.PersonKey(), w.Version, answers.Answer{Via: "link", At: now}); err != nil {
 				return nil, err
 			}
 		}
@@ -84,7 +89,7 @@ func BenchmarkPreflight(b *testing.B) {
 		})
 	}
 	must(b, g.Wait())
-	p := into[wedding.Preflight](b, n.do(b, "GET", "/api/preflight", ""))
+	p := into[readiness.Preflight](b, n.do(b, "GET", "/api/preflight", ""))
 	if len(p.Dates) < 7 || p.Dates[0].Confirmed*10 != p.Dates[0].People*9 {
 		b.Fatalf("the week is %+v", p.Dates)
 	}

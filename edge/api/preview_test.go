@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
@@ -78,14 +79,14 @@ func TestPreviewOfAnEvent(t *testing.T) {
 		fmt.Sprintf(`{"channel":"supplier:dashboard:42","seq":%d}`, seq),
 	} {
 		a := n.do(t, "POST", "/api/integrations/studio/preview", body)
-		p := into[actors.Preview](t, a)
+		p := into[routing.Preview](t, a)
 		if !p.Sends || p.Mapping != "m" || p.Request == nil || p.Request.URL != "https://crm.example.com/hooks" || p.Request.Body != want ||
 			p.Request.Header["Webhook-Signature"][0] != "[secret]" || !strings.Contains(string(p.Payload), `"notes":"for 42"`) {
 			t.Errorf("%s: %s", body, a.body)
 		}
 	}
 	a := n.do(t, "POST", "/api/integrations/studio/preview", `{"channel":"supplier:dashboard:42","type":"timeline.updated","payload":{"guests":3}}`)
-	if p := into[actors.Preview](t, a); p.Sends || p.Reason != actors.ReasonCondition || p.Mapping != "m" || p.Request != nil {
+	if p := into[routing.Preview](t, a); p.Sends || p.Reason != routing.ReasonCondition || p.Mapping != "m" || p.Request != nil {
 		t.Errorf("few guests: %s", a.body)
 	}
 	for body, want := range map[string]string{
@@ -119,13 +120,13 @@ func TestPreviewOfAMapping(t *testing.T) {
 	n.publish(t, "supplier:dashboard:42", few)
 	n.publish(t, "elsewhere:42", many)
 	last := n.publish(t, "supplier:dashboard:43", many)
-	ask := func(change, rest string) actors.Comparison {
+	ask := func(change, rest string) routing.Comparison {
 		t.Helper()
 		a := n.do(t, "POST", "/api/mappings/preview", `{"mapping":{"id":"m","targets":[{"integration":"studio"}],`+change+`}`+rest+`}`)
-		return into[actors.Comparison](t, a)
+		return into[routing.Comparison](t, a)
 	}
 	c := ask(`"pattern":"supplier:dashboard:*","when":"payload.guests > 10","fields":{"notes":"\"for \" + channel[19:]"}`, "")
-	if c.Events != 3 || c.Unchanged != 2 || len(c.Integrations) != 1 || c.Integrations[0] != (actors.Changes{Integration: "studio", More: 1}) {
+	if c.Events != 3 || c.Unchanged != 2 || len(c.Integrations) != 1 || c.Integrations[0] != (routing.Changes{Integration: "studio", More: 1}) {
 		t.Errorf("fewer guests: %+v", c)
 	}
 	c = ask(`"pattern":"supplier:dashboard:*","when":"payload.guests > 100"`, `,"last":1`)
@@ -134,7 +135,7 @@ func TestPreviewOfAMapping(t *testing.T) {
 		t.Errorf("without fields: %+v", c)
 	}
 	c = ask(`"pattern":"elsewhere:*"`, "") // events that no longer match count too
-	if c.Events != 4 || len(c.Integrations) != 1 || c.Integrations[0] != (actors.Changes{Integration: "studio", More: 1, Fewer: 2}) {
+	if c.Events != 4 || len(c.Integrations) != 1 || c.Integrations[0] != (routing.Changes{Integration: "studio", More: 1, Fewer: 2}) {
 		t.Errorf("another pattern: %+v", c)
 	}
 	a := n.do(t, "POST", "/api/mappings/preview", `{"mapping":{"id":"new","pattern":"nowhere:*","targets":[{"integration":"studio"}]}}`)

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -50,7 +50,7 @@ func (a *API) routePreviews(r router) {
 		details("Uses the newest events on channels that match the new or the stored mapping. Nothing is sent or stored."))
 }
 
-func (a *API) previewIntegration(ctx context.Context, in *previewInput) (*body[actors.Preview], error) {
+func (a *API) previewIntegration(ctx context.Context, in *previewInput) (*body[routing.Preview], error) {
 	e, err := a.entry(ctx, in.ID)
 	if err := cmp.Or(err, reachChannel(callerOf(ctx).Caller, in.Body.Channel)); err != nil {
 		return nil, err
@@ -66,12 +66,12 @@ func (a *API) previewIntegration(ctx context.Context, in *previewInput) (*body[a
 	if account := e.Integration.Account; account != "" && !a.reachable(callerOf(ctx), account) {
 		hideAccount(&p, e)
 	}
-	return &body[actors.Preview]{p}, err
+	return &body[routing.Preview]{p}, err
 }
 
 // hideAccount removes the settings of a shared account from a preview. The message of an email remains, because its
 // recipient sees it anyway. An HTTP request can have settings in any part, so all of it is removed.
-func hideAccount(p *actors.Preview, e *registry.Entry) {
+func hideAccount(p *routing.Preview, e *registry.Entry) {
 	p.Request = nil
 	if p.Mail != nil {
 		p.Mail.Server = ""
@@ -108,7 +108,7 @@ func (a *API) previewed(ctx context.Context, b *previewedEvent) (*event.Event, e
 	return nil, problem.New(problem.EventUnknown, "the log has no event %d on %s", b.Seq, b.Channel)
 }
 
-func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*body[actors.Comparison], error) {
+func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*body[routing.Comparison], error) {
 	m := in.Body.Mapping.event(in.Body.Mapping.ID)
 	if err := registry.CheckMapping(m); err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*bod
 		d := &c.Differences[i]
 		d.Before.Mapping, d.After.Mapping = shown(d.Before.Mapping), shown(d.After.Mapping)
 	}
-	return &body[actors.Comparison]{c}, err
+	return &body[routing.Comparison]{c}, err
 }
 
 // newestOf returns the newest events on channels that match any of the patterns, oldest first.
@@ -169,13 +169,13 @@ func (a *API) newestOf(ctx context.Context, patterns []string, limit int) ([]*ev
 }
 
 // CompareMapping shows how the mapping would change the deliveries of the last events (preview-mapping).
-func (l Local) CompareMapping(ctx context.Context, m Mapping, last int) (actors.Comparison, error) {
+func (l Local) CompareMapping(ctx context.Context, m Mapping, last int) (routing.Comparison, error) {
 	in := &previewMappingInput{}
 	in.Body.Mapping, in.Body.Last = m, last
 	return bodyOf(call(ctx, l, "preview-mapping", l.api.previewMapping, in))
 }
 
 // Preview returns the request that a stored event would produce (preview-integration).
-func (l Local) Preview(ctx context.Context, id, channel string, seq uint64) (actors.Preview, error) {
+func (l Local) Preview(ctx context.Context, id, channel string, seq uint64) (routing.Preview, error) {
 	return bodyOf(call(ctx, l, "preview-integration", l.api.previewIntegration, &previewInput{id, previewedEvent{Channel: channel, Seq: seq}}))
 }

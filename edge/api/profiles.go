@@ -7,8 +7,9 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/pipeline/profiles"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -100,11 +101,11 @@ func noSync(id string) error {
 // profilesProblem converts sync errors to problems. It leaves other errors for problemOf.
 func profilesProblem(err error, syncID string) error {
 	switch {
-	case errors.Is(err, actors.ErrNoProfiles):
+	case errors.Is(err, profiles.ErrNoProfiles):
 		return problem.New(problem.NoProfiles, "%v", err)
-	case errors.Is(err, actors.ErrPassedOver):
+	case errors.Is(err, submit.ErrPassedOver):
 		return problem.New(problem.IntegrationDisabled, "enable the integration first").Because(err)
-	case errors.Is(err, actors.ErrSyncReused):
+	case errors.Is(err, profiles.ErrSyncReused):
 		return problem.New(problem.SyncReused, "%v", err)
 	case errors.Is(err, journal.ErrNotFound):
 		return noSync(syncID)

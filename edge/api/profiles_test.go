@@ -6,9 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/pipeline/profiles"
+	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -83,10 +84,10 @@ func TestSyncClientProfilesIsRefused(t *testing.T) {
 		t.Errorf("%d %s", a.status, a.body)
 	}
 	for code, err := range map[string]error{
-		problem.NoProfiles:          fmt.Errorf("%w: slack", actors.ErrNoProfiles),
-		problem.IntegrationDisabled: actors.ErrPassedOver,
-		problem.SyncReused:          actors.ErrSyncReused,
-		problem.IntegrationBroken:   &adapter.SettingsError{Vendor: "studiocloud", Problems: []adapter.Problem{{Field: "secrets.signing", Reason: "is required"}}},
+		problem.NoProfiles:          fmt.Errorf("%w: slack", profiles.ErrNoProfiles),
+		problem.IntegrationDisabled: submit.ErrPassedOver,
+		problem.SyncReused:          profiles.ErrSyncReused,
+		problem.IntegrationBroken:   &contract.SettingsError{Vendor: "studiocloud", Problems: []contract.Problem{{Field: "secrets.signing", Reason: "is required"}}},
 		problem.FieldInvalid:        &event.FieldError{Field: "syncId", Reason: "is odd"},
 		problem.LogFull:             journal.ErrFull,
 		problem.Internal:            errors.New("x"),

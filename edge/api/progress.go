@@ -9,11 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/internal/lists"
@@ -29,7 +30,7 @@ const (
 // Settlement is the status of a published event's deliveries.
 type Settlement struct {
 	Settled    bool              `json:"settled" doc:"True if no delivery is pending, and no update about the event's change is due."`
-	Deliveries []actors.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, and for each update or digest that carries it. They are limited to those that the API key can access."`
+	Deliveries []status.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, and for each update or digest that carries it. They are limited to those that the API key can access."`
 }
 
 // followed is the response to a publish request. It has a Settlement if the request has the wait parameter.
@@ -71,7 +72,7 @@ func (a *API) eventProgress(ctx context.Context, in *progressInput) (*body[event
 	c := callerOf(ctx)
 	events = slices.DeleteFunc(events, func(ev *event.Event) bool { return !c.Reaches(ev.Channel) })
 	switch {
-	case errors.Is(err, actors.ErrTooFar):
+	case errors.Is(err, logops.ErrTooFar):
 		return nil, problem.New(problem.EventUnknown, "event %.140q is not among the most recent events; set the channel parameter to search further back", in.ID)
 	case errors.Is(err, journal.ErrNotFound), err == nil && len(events) == 0:
 		return nil, problem.New(problem.EventUnknown, "there is no event %.140q", in.ID)
@@ -101,7 +102,7 @@ func (a *API) progressOf(ctx context.Context, who *access.Caller, places []place
 	}
 	if err != nil {
 		a.cfg.Logger.Warn().Err(err).Msg("cannot get the delivery status of a published event; responding with settled=false")
-		return &Settlement{Deliveries: []actors.Progress{}}
+		return &Settlement{Deliveries: []status.Progress{}}
 	}
 	return &p
 }
@@ -115,7 +116,7 @@ func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait 
 	if err != nil {
 		return p, err
 	}
-	p = Settlement{Deliveries: append([]actors.Progress{}, all...)}
+	p = Settlement{Deliveries: append([]status.Progress{}, all...)}
 	var g job.Group
 	g.SetLimit(rowReaders)
 	for i := range p.Deliveries {
@@ -125,14 +126,14 @@ func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait 
 		})
 	}
 	_ = g.Wait() // nothing fails
-	p.Settled = !slices.ContainsFunc(p.Deliveries, func(d actors.Progress) bool { return !d.Ended() })
-	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d actors.Progress) bool { return !a.sees(c, d.Integration, d.Channel) })
+	p.Settled = !slices.ContainsFunc(p.Deliveries, func(d status.Progress) bool { return !d.Ended() })
+	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d status.Progress) bool { return !a.sees(c, d.Integration, d.Channel) })
 	return p, nil
 }
 
 // completeProgress adds what only ClickHouse or a dead letter says about a delivery, and masks its texts.
-func (a *API) completeProgress(ctx context.Context, c caller, d *actors.Progress) {
-	if d.Outcome == actors.Unknown {
+func (a *API) completeProgress(ctx context.Context, c caller, d *status.Progress) {
+	if d.Outcome == status.Unknown {
 		a.recall(ctx, d)
 	}
 	a.maskTexts(d.Integration, &d.Reason)
@@ -150,7 +151,7 @@ func (a *API) completeProgress(ctx context.Context, c caller, d *actors.Progress
 }
 
 // recall fills in the outcome of an old delivery from ClickHouse, if that is available.
-func (a *API) recall(ctx context.Context, d *actors.Progress) {
+func (a *API) recall(ctx context.Context, d *status.Progress) {
 	s := a.cfg.Analytics()
 	if s == nil {
 		return

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -15,15 +15,15 @@ import (
 type progressAnswer struct {
 	placed
 	Settled    bool
-	Deliveries []actors.Progress
+	Deliveries []status.Progress
 }
 
 func TestEventDeliveryStatus(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	n.engine.progress = []actors.Progress{
+	n.engine.progress = []status.Progress{
 		{ID: "dlv_1", Integration: "studio", Outcome: event.Delivered},
-		{ID: "dlv_2", Integration: "venue", Outcome: actors.Waiting, LastError: &event.Attempt{Status: 503}, NextAttempt: time.Now()},
+		{ID: "dlv_2", Integration: "venue", Outcome: status.Waiting, LastError: &event.Attempt{Status: 503}, NextAttempt: time.Now()},
 	}
 	const body = `{"channels":["a:1","a:2"],"type":"a.b","payload":{},"id":"x"}`
 	a := n.do(t, "POST", "/api/events?wait=10s", body)
@@ -54,7 +54,7 @@ func TestEventDeliveryStatus(t *testing.T) {
 func TestOldDeliveryStatusComesFromClickHouse(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	n.engine.progress = []actors.Progress{{ID: "dlv_1", Integration: "studio", Outcome: actors.Unknown}}
+	n.engine.progress = []status.Progress{{ID: "dlv_1", Integration: "studio", Outcome: status.Unknown}}
 	n.numbers.ends = []analytics.DeliveryRow{{ID: "dlv_1", Outcome: event.Dead, Reason: "http_422", Attempts: 3}}
 	got := into[progressAnswer](t, n.do(t, "POST", publishPath+"?wait=1s", `{"type":"a.b","payload":{}}`))
 	if d := got.Deliveries[0]; d.Outcome != event.Dead || d.Reason != "http_422" || d.Attempts != 3 {
@@ -62,7 +62,7 @@ func TestOldDeliveryStatusComesFromClickHouse(t *testing.T) {
 	}
 	n.numbers.missing = true
 	got = into[progressAnswer](t, n.do(t, "POST", publishPath+"?wait=1s", `{"type":"a.b","payload":{}}`))
-	if got.Deliveries[0].Outcome != actors.Unknown || !got.Settled {
+	if got.Deliveries[0].Outcome != status.Unknown || !got.Settled {
 		t.Errorf("without ClickHouse: %+v", got)
 	}
 }

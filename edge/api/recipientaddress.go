@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -24,31 +26,31 @@ type addressInput struct {
 	Body NewAddress
 }
 
-func (a *API) putAddress(ctx context.Context, in *addressInput) (_ *body[wedding.Row], err error) {
+func (a *API) putAddress(ctx context.Context, in *addressInput) (_ *body[messaging.Row], err error) {
 	defer func() { a.audit(ctx, nil, "wedding.address", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
 	w, row, err := a.findRow(ctx, in.ID, in.Row)
-	if err == nil && row.Kind == wedding.KindPerson {
+	if err == nil && row.Kind == tracking.KindPerson {
 		err = problem.New(problem.FieldInvalid, "row %q is not a participant; use a participant's id", in.Row)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if row.Kind == wedding.KindSystem {
+	if row.Kind == tracking.KindSystem {
 		return nil, problem.New(problem.FieldInvalid, "row %q is a system, whose address is in its integration; use a participant's id", in.Row)
 	}
 	if w.Over(a.cfg.Now()) {
-		return a.afterAction(ctx, in.ID, in.Row, wedding.ErrOver)
+		return a.afterAction(ctx, in.ID, in.Row, facts.ErrOver)
 	}
-	err = a.cfg.Contacts.Correct(ctx, a.editor(ctx, "the planner set the address"), w, w.ParticipantByID(row.ID), actors.ContactCorrection(in.Body))
+	err = a.cfg.Contacts.Correct(ctx, a.editor(ctx, "the planner set the address"), w, w.ParticipantByID(row.ID), contacts.Correction(in.Body))
 	return a.afterAction(ctx, in.ID, in.Row, err)
 }
 
 // CorrectAddress changes or adds a participant's address, asks again, and returns the row (put-recipient-address).
-func (l Local) CorrectAddress(ctx context.Context, id, row string, address NewAddress) (wedding.Row, error) {
+func (l Local) CorrectAddress(ctx context.Context, id, row string, address NewAddress) (messaging.Row, error) {
 	return bodyOf(call(ctx, l, "put-recipient-address", l.api.putAddress, &addressInput{id, row, address}))
 }
 
 // AddressKinds returns the kinds of contact methods that [Local.CorrectAddress] can add. It checks no scopes.
 func (l Local) AddressKinds() []string {
-	return lists.Distinct(lists.Map(l.Accounts(l.settings().Accounts...), func(a actors.ContactAccount) string { return a.Kind }))
+	return lists.Distinct(lists.Map(l.Accounts(l.settings().Accounts...), func(a contacts.Account) string { return a.Kind }))
 }

@@ -8,6 +8,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -89,14 +93,14 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 	if restricted == nil {
 		return &body[Recipients]{all}, nil
 	}
-	own := Recipients{Version: all.Version, Items: []wedding.Row{}, Unreviewed: all.Unreviewed}
+	own := Recipients{Version: all.Version, Items: []messaging.Row{}, Unreviewed: all.Unreviewed}
 	for _, row := range all.Items {
 		p := w.ParticipantByID(row.Participant)
 		foreign := p == nil || !p.Owner.Includes(viewer)
 		if foreign || row.Integration != "" && !a.reachable(c, row.Integration) {
 			continue
 		}
-		own.Items = append(own.Items, wedding.Row{
+		own.Items = append(own.Items, messaging.Row{
 			ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Participant: row.Participant, Integration: row.Integration,
 			State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing, Omitted: row.Omitted, Record: row.Record,
 			CallTimes: row.CallTimes,
@@ -106,27 +110,27 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 }
 
 // personRow returns a wedding and one of its rows, which must not be a system's.
-func (a *API) personRow(ctx context.Context, id, rowID string) (*wedding.Wedding, wedding.Row, error) {
+func (a *API) personRow(ctx context.Context, id, rowID string) (*wedding.Wedding, messaging.Row, error) {
 	w, row, err := a.findRow(ctx, id, rowID)
-	if err == nil && row.Kind == wedding.KindSystem {
+	if err == nil && row.Kind == tracking.KindSystem {
 		return nil, row, problem.New(problem.FieldInvalid, "row %q is a system, and only people can answer; use a participant's id", rowID)
 	}
 	return w, row, err
 }
 
 // findRow returns a wedding and one of its rows.
-func (a *API) findRow(ctx context.Context, id, rowID string) (*wedding.Wedding, wedding.Row, error) {
+func (a *API) findRow(ctx context.Context, id, rowID string) (*wedding.Wedding, messaging.Row, error) {
 	w, err := a.managedWedding(ctx, id, plannersOnly)
 	if err != nil {
-		return nil, wedding.Row{}, err
+		return nil, messaging.Row{}, err
 	}
 	isParticipant := w.ParticipantByID(rowID) != nil // an integration may have the same ID
 	for _, row := range a.cfg.Weddings.Rows(w) {
-		if row.ID == rowID && (!isParticipant || row.Kind == wedding.KindParticipant) {
+		if row.ID == rowID && (!isParticipant || row.Kind == tracking.KindParticipant) {
 			return w, row, nil
 		}
 	}
-	return nil, wedding.Row{}, unknownRow(id, rowID)
+	return nil, messaging.Row{}, unknownRow(id, rowID)
 }
 
 func unknownRow(id, row string) error {
@@ -134,27 +138,27 @@ func unknownRow(id, row string) error {
 }
 
 // afterAction returns a row after an action on it, or the problem for the action's error.
-func (a *API) afterAction(ctx context.Context, id, rowID string, err error) (*body[wedding.Row], error) {
+func (a *API) afterAction(ctx context.Context, id, rowID string, err error) (*body[messaging.Row], error) {
 	switch {
-	case errors.Is(err, wedding.ErrNotFound):
+	case errors.Is(err, facts.ErrNotFound):
 		return nil, unknownRow(id, rowID)
-	case errors.Is(err, wedding.ErrChanged):
+	case errors.Is(err, facts.ErrChanged):
 		return nil, problem.New(problem.PreconditionFailed, "the wedding has changed since that version; check the current facts with the person and confirm again")
-	case errors.Is(err, wedding.ErrOver):
+	case errors.Is(err, facts.ErrOver):
 		return nil, problem.New(problem.WeddingOver, "wedding %q has already taken place", id)
-	case errors.Is(err, wedding.ErrUnreachable):
+	case errors.Is(err, messaging.ErrUnreachable):
 		return nil, problem.New(problem.ParticipantUnreachable, "participant %q has no working contact method; correct the address, or call and confirm by phone", rowID)
 	case err != nil:
 		return nil, err
 	}
 	_, row, err := a.personRow(ctx, id, rowID)
-	if row.Kind == wedding.KindSystem {
+	if row.Kind == tracking.KindSystem {
 		err = nil
 	}
-	return &body[wedding.Row]{row}, err
+	return &body[messaging.Row]{row}, err
 }
 
-func (a *API) confirmRecipient(ctx context.Context, in *confirmInput) (_ *body[wedding.Row], err error) {
+func (a *API) confirmRecipient(ctx context.Context, in *confirmInput) (_ *body[messaging.Row], err error) {
 	var given PhoneAnswer
 	if in.Body != nil {
 		given = *in.Body
@@ -182,11 +186,11 @@ func (a *API) confirmRecipient(ctx context.Context, in *confirmInput) (_ *body[w
 	if given.Reply != 0 {
 		return a.afterAction(ctx, in.ID, in.Row, a.answerByReply(ctx, w.ID, &row, version, given))
 	}
-	answer := wedding.Answer{Declined: given.Declined, Comment: given.Comment, Via: wedding.ViaPhone, By: callerOf(ctx).Actor()}
+	answer := answers.Answer{Declined: given.Declined, Comment: given.Comment, Via: answers.ViaPhone, By: callerOf(ctx).Actor()}
 	return a.afterAction(ctx, in.ID, in.Row, a.cfg.Weddings.Answer(ctx, w.ID, row.Person, version, answer))
 }
 
-func (a *API) askRecipient(ctx context.Context, in *rowInput) (_ *body[wedding.Row], err error) {
+func (a *API) askRecipient(ctx context.Context, in *rowInput) (_ *body[messaging.Row], err error) {
 	defer func() { a.audit(ctx, nil, "wedding.ask", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
 	w, row, err := a.findRow(ctx, in.ID, in.Row)
 	if err != nil {
@@ -203,7 +207,7 @@ func (a *API) weddingHistory(ctx context.Context, in *weddingInput) (*body[page[
 	items := make([]ChangedFact, 0, len(w.History))
 	undoable := map[uint64]bool{}
 	for _, c := range slices.Backward(w.History) {
-		if c.Fact == wedding.FactSchedule { // only its hash is kept
+		if c.Fact == facts.Schedule { // only its hash is kept
 			c.Value, c.Previous = "", ""
 		}
 		if _, known := undoable[c.Version]; !known {
@@ -221,12 +225,12 @@ func (l Local) Recipients(ctx context.Context, id string) (Recipients, error) {
 }
 
 // ConfirmByPhone records a person's answer and returns the person's row (confirm-recipient).
-func (l Local) ConfirmByPhone(ctx context.Context, id, row string, answer PhoneAnswer) (wedding.Row, error) {
+func (l Local) ConfirmByPhone(ctx context.Context, id, row string, answer PhoneAnswer) (messaging.Row, error) {
 	return bodyOf(call(ctx, l, "confirm-recipient", l.api.confirmRecipient, &confirmInput{id, row, &answer}))
 }
 
 // AskAgain sends a participant the current facts now, and returns the participant's row (ask-recipient).
-func (l Local) AskAgain(ctx context.Context, id, row string) (wedding.Row, error) {
+func (l Local) AskAgain(ctx context.Context, id, row string) (messaging.Row, error) {
 	return bodyOf(call(ctx, l, "ask-recipient", l.api.askRecipient, &rowInput{id, row}))
 }
 

@@ -8,9 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -23,7 +25,7 @@ type plannerDesk struct {
 	*node
 	t        *testing.T
 	vendors  *vendors.Set
-	weddings *actors.Weddings
+	weddings *weddings.Client
 	planner  []string // the header
 }
 
@@ -51,10 +53,10 @@ func (d *plannerDesk) act(method, path, body string) answer {
 	return d.do(d.t, method, "/api/"+path, body, d.planner...)
 }
 
-func (d *plannerDesk) awaitRow(id, row string, state wedding.State) wedding.Row {
+func (d *plannerDesk) awaitRow(id, row string, state tracking.State) messaging.Row {
 	d.t.Helper()
-	var found wedding.Row
-	testkit.Eventually(d.t, row+" to be "+string(state), func() (wedding.Row, bool) {
+	var found messaging.Row
+	testkit.Eventually(d.t, row+" to be "+string(state), func() (messaging.Row, bool) {
 		for _, r := range into[api.Recipients](d.t, d.act("GET", "weddings/"+id+"/recipients", "")).Items {
 			if r.ID == row {
 				found = r
@@ -65,7 +67,7 @@ func (d *plannerDesk) awaitRow(id, row string, state wedding.State) wedding.Row 
 	return found
 }
 
-func contactsOf(row wedding.Row) string {
+func contactsOf(row messaging.Row) string {
 	var all []string
 	for _, m := range row.Methods {
 		all = append(all, m.Contact+m.Unreachable)
@@ -82,23 +84,23 @@ func TestPlannerAddsAndCorrectsAddresses(t *testing.T) {
 		t.Errorf("asking without an address: %+v", p)
 	}
 	const path = "weddings/c1/recipients/florist/address"
-	into[wedding.Row](t, d.act("PUT", path, `{"address":"rosa@flowers.exmaple"}`))
-	d.awaitRow("c1", "florist", wedding.Delivered)
+	into[messaging.Row](t, d.act("PUT", path, `{"address":"rosa@flowers.exmaple"}`))
+	d.awaitRow("c1", "florist", tracking.Delivered)
 	for _, address := range []string{"rosa@flowers.exmaple", "rosa@flowers.example"} {
 		must(t, d.weddings.MarkUnreachable(t.Context(), "email", address, "bounced"))
 	}
-	d.awaitRow("c1", "florist", wedding.Unreachable)
+	d.awaitRow("c1", "florist", tracking.Unreachable)
 
 	d.audited()
-	into[wedding.Row](t, d.act("PUT", path, `{"address":" rosa@flowers.example "}`))
-	if row := d.awaitRow("c1", "florist", wedding.Delivered); contactsOf(row) != "rosa@flowers.example" || d.vendors.Lookup("email").Counts().Distinct != 2 {
+	into[messaging.Row](t, d.act("PUT", path, `{"address":" rosa@flowers.example "}`))
+	if row := d.awaitRow("c1", "florist", tracking.Delivered); contactsOf(row) != "rosa@flowers.example" || d.vendors.Lookup("email").Counts().Distinct != 2 {
 		t.Errorf("after the correction: %+v, %+v", row, d.vendors.Lookup("email").Counts())
 	}
 	if audits := d.audited(); len(audits) != 2 || audits[0].Action != "integration.put" || audits[1].Action != "wedding.address" || strings.Contains(fmt.Sprint(audits), "rosa") {
 		t.Errorf("audited %+v", audits)
 	}
-	into[wedding.Row](t, d.act("PUT", path, `{"address":"+4917100001","kind":"sms"}`))
-	if row := into[wedding.Row](t, d.act("PUT", path, `{"address":"+4917100002"}`)); contactsOf(row) != "rosa@flowers.example +4917100002" || row.Phone != "+4917100002" {
+	into[messaging.Row](t, d.act("PUT", path, `{"address":"+4917100001","kind":"sms"}`))
+	if row := into[messaging.Row](t, d.act("PUT", path, `{"address":"+4917100002"}`)); contactsOf(row) != "rosa@flowers.example +4917100002" || row.Phone != "+4917100002" {
 		t.Errorf("with a number: %+v", row)
 	}
 	testkit.Eventually(t, "a message to the new number", func() (int, bool) {
@@ -143,8 +145,8 @@ func TestAddressesChangeOnlyForOneParticipant(t *testing.T) {
 			t.Fatalf("%s %s: %s", c.row, c.body, p.Detail)
 		}
 	}
-	one := into[wedding.Row](t, d.act("PUT", "weddings/c1/recipients/s1/address", `{"address":"c@one.example","previous":"b@one.example"}`))
-	two := into[wedding.Row](t, d.act("PUT", "weddings/c1/recipients/s2/address", `{"address":"a@two.example","previous":"amelie@couple.test"}`))
+	one := into[messaging.Row](t, d.act("PUT", "weddings/c1/recipients/s1/address", `{"address":"c@one.example","previous":"b@one.example"}`))
+	two := into[messaging.Row](t, d.act("PUT", "weddings/c1/recipients/s2/address", `{"address":"a@two.example","previous":"amelie@couple.test"}`))
 	if got := contactsOf(one) + " " + contactsOf(two); got != "a@one.example c@one.example a@two.example jonas@couple.test" || fmt.Sprint(d.registry.Integrations()) != integrations {
 		t.Errorf("the contacts are %s, or a shared integration has changed", got)
 	}
@@ -180,8 +182,8 @@ func TestAnswersByPhoneAreOnlyForThePlanner(t *testing.T) {
 		}
 	}
 	d.audited()
-	row := into[wedding.Row](t, d.act("POST", "weddings/c1/recipients/s1/confirm", `{"declined":true,"comment":"broken <b>arm</b>"}`))
-	if row.State != wedding.Declined || row.Phone != "+49 171 555" || row.Answer.Comment != "broken arm" || row.Answer.Via != "phone" || !strings.Contains(row.Answer.By, "paula") {
+	row := into[messaging.Row](t, d.act("POST", "weddings/c1/recipients/s1/confirm", `{"declined":true,"comment":"broken <b>arm</b>"}`))
+	if row.State != tracking.Declined || row.Phone != "+49 171 555" || row.Answer.Comment != "broken arm" || row.Answer.Via != "phone" || !strings.Contains(row.Answer.By, "paula") {
 		t.Errorf("%+v %+v", row, row.Answer)
 	}
 	if audits := d.audited(); len(audits) != 1 || audits[0].Action != "wedding.decline" || audits[0].Target != "c1" || len(audits[0].Owner) > 0 {
@@ -197,7 +199,7 @@ func TestAnswersByPhoneAreOnlyForThePlanner(t *testing.T) {
 			t.Errorf("%s sees %s", c.id, seen)
 		}
 	}
-	if row := into[wedding.Row](t, d.act("POST", "weddings/c1/recipients/s1/confirm", "")); row.State != wedding.StateConfirmed {
+	if row := into[messaging.Row](t, d.act("POST", "weddings/c1/recipients/s1/confirm", "")); row.State != tracking.StateConfirmed {
 		t.Errorf("after another call: %+v", row)
 	}
 	if last := into[list[api.ChangedFact]](t, d.act("GET", "weddings/c1/history", "")).Items[0]; last.Fact != "start" || last.Previous == "" || last.Version != old+1 {
@@ -214,10 +216,10 @@ func TestPreflightNamesPendingSystemsAndIsPublished(t *testing.T) {
 		d.join(t, id, "s1", `{}`)
 		d.patch(t, id, `{"couple":"Ida & Ben","start":"`+inDays(days)+`"}`)
 	}
-	d.awaitRow("soon", "crm", wedding.StatePending)
+	d.awaitRow("soon", "crm", tracking.StatePending)
 	p := into[api.PublishedPreflight](t, d.act("POST", "preflight", ""))
-	if len(p.Weddings) != 1 || p.Routed || !slices.ContainsFunc(p.Weddings[0].Problems, func(f wedding.Finding) bool {
-		return f.Row == "crm" && f.Kind == wedding.FindingFailing && strings.Contains(f.Detail, "is paused")
+	if len(p.Weddings) != 1 || p.Routed || !slices.ContainsFunc(p.Weddings[0].Problems, func(f readiness.Finding) bool {
+		return f.Row == "crm" && f.Kind == readiness.FindingFailing && strings.Contains(f.Detail, "is paused")
 	}) {
 		t.Fatalf("%+v", p.Weddings[0])
 	}
@@ -228,7 +230,7 @@ func TestPreflightNamesPendingSystemsAndIsPublished(t *testing.T) {
 	if couple, _ := event.Couple("soon"); !couple.InJSON(ev.Payload) {
 		t.Errorf("an erasure would miss %s", ev.Payload)
 	}
-	if p := into[wedding.Preflight](t, d.act("GET", "preflight?days=30", "")); len(p.Dates) != 2 {
+	if p := into[readiness.Preflight](t, d.act("GET", "preflight?days=30", "")); len(p.Dates) != 2 {
 		t.Errorf("in 30 days: %+v", p.Dates)
 	}
 	for _, days := range []string{"-1", "91", "week"} {

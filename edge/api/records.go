@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -60,7 +62,7 @@ func (a *API) setRecord(ctx context.Context, action, id, integration, record str
 		return problem.New(problem.ParticipantUnknown, "wedding %q has no system %.140q; use the id of a system among its recipients", id, integration)
 	}
 	err = a.cfg.Weddings.LinkRecord(ctx, w, integration, record)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return unknownWedding(id)
 	}
 	return err
@@ -80,7 +82,7 @@ func (a *API) mayLink(ctx context.Context, w *wedding.Wedding, integration, reco
 	case a.reachable(callerOf(ctx), integration):
 		return w.Admits(e.Integration.Principal())
 	}
-	return planner && slices.ContainsFunc(a.cfg.Weddings.Rows(w), func(r wedding.Row) bool { return r.Integration == integration })
+	return planner && slices.ContainsFunc(a.cfg.Weddings.Rows(w), func(r messaging.Row) bool { return r.Integration == integration })
 }
 
 // LinkRecord links a wedding to its record in an integration's system (link-record). An empty record removes the link (unlink-record).

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
@@ -222,7 +222,7 @@ func withoutServers(settings map[string]string) map[string]string {
 // transmitsSecret reports whether an integration has a secret that ties it to its servers; see [registry.Entry.Callable].
 func transmitsSecret(e *registry.Entry) bool {
 	names, _ := e.SecretNames() // secrets that cannot be decrypted do not count
-	return slices.ContainsFunc(vendors.Describe(e.Integration.Vendor).Secrets, func(f adapter.Field) bool {
+	return slices.ContainsFunc(vendors.Describe(e.Integration.Vendor).Secrets, func(f contract.Field) bool {
 		return !f.Makeable && slices.Contains(names, f.Name)
 	})
 }

@@ -10,13 +10,17 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // ListedRemark is a comment or a reply, with the person who wrote it.
 type ListedRemark struct {
-	wedding.Remark
+	answers.Remark
 	Row  string `json:"row" doc:"The id of the person's row. A person who has left the wedding has no row among its recipients."`
 	Name string `json:"name"`
 	Role string `json:"role,omitempty"`
@@ -41,7 +45,7 @@ func (a *API) routeRemarks(r router) {
 }
 
 // remarkRows returns the rows of the people who have written to the planner.
-func (a *API) remarkRows(ctx context.Context, id string) (*wedding.Wedding, []wedding.Row, error) {
+func (a *API) remarkRows(ctx context.Context, id string) (*wedding.Wedding, []messaging.Row, error) {
 	w, err := a.managedWedding(ctx, id, plannersOnly)
 	if err != nil {
 		return nil, nil, err
@@ -72,7 +76,7 @@ func (a *API) readRemarks(ctx context.Context, in *weddingBodyInput[*RemarksRead
 	}
 	var person string
 	if read.Row != "" {
-		at := slices.IndexFunc(rows, func(row wedding.Row) bool { return row.ID == read.Row && row.Person != "" })
+		at := slices.IndexFunc(rows, func(row messaging.Row) bool { return row.ID == read.Row && row.Person != "" })
 		if at < 0 {
 			return nil, unknownRow(in.ID, read.Row)
 		}
@@ -88,9 +92,9 @@ func (a *API) readRemarks(ctx context.Context, in *weddingBodyInput[*RemarksRead
 const viaReply = "reply"
 
 // answerByReply records what the planner has read in a reply, and then marks it as read. A repeat completes it after a failure.
-func (a *API) answerByReply(ctx context.Context, id string, row *wedding.Row, version uint64, given PhoneAnswer) error {
-	at := slices.IndexFunc(row.Remarks, func(r wedding.Remark) bool {
-		return r.Number == given.Reply && r.Kind == wedding.RemarkReply && !r.Withheld
+func (a *API) answerByReply(ctx context.Context, id string, row *messaging.Row, version uint64, given PhoneAnswer) error {
+	at := slices.IndexFunc(row.Remarks, func(r answers.Remark) bool {
+		return r.Number == given.Reply && r.Kind == answers.RemarkReply && !r.Withheld
 	})
 	switch {
 	case at < 0:
@@ -102,12 +106,12 @@ func (a *API) answerByReply(ctx context.Context, id string, row *wedding.Row, ve
 	case row.Remarks[at].Outdated && !given.Declined:
 		return problem.New(problem.PreconditionFailed, "the reply may not be about the current details; ask again, or confirm by phone")
 	}
-	wanted := wedding.StateConfirmed
+	wanted := tracking.StateConfirmed
 	if given.Declined {
-		wanted = wedding.Declined
+		wanted = tracking.Declined
 	}
 	if row.State != wanted || row.Answer == nil { // otherwise the person's own answer stands
-		answer := wedding.Answer{Declined: given.Declined, Via: viaReply, By: callerOf(ctx).Actor(), Withdraws: !given.Declined && row.Decline != nil}
+		answer := answers.Answer{Declined: given.Declined, Via: viaReply, By: callerOf(ctx).Actor(), Withdraws: !given.Declined && row.Decline != nil}
 		if err := a.cfg.Weddings.Answer(ctx, id, row.Person, version, answer); err != nil {
 			return err
 		}
@@ -115,13 +119,13 @@ func (a *API) answerByReply(ctx context.Context, id string, row *wedding.Row, ve
 	return a.cfg.Weddings.ReadRemarks(ctx, id, row.Person, given.Reply)
 }
 
-func (a *API) withdrawDecline(ctx context.Context, in *rowInput) (_ *body[wedding.Row], err error) {
+func (a *API) withdrawDecline(ctx context.Context, in *rowInput) (_ *body[messaging.Row], err error) {
 	defer func() { a.audit(ctx, nil, "wedding.decline.withdraw", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
 	w, row, err := a.personRow(ctx, in.ID, in.Row)
 	if err != nil {
 		return nil, err
 	}
-	if err = a.cfg.Weddings.WithdrawDecline(ctx, w.ID, row.Person); errors.Is(err, wedding.ErrNotFound) {
+	if err = a.cfg.Weddings.WithdrawDecline(ctx, w.ID, row.Person); errors.Is(err, facts.ErrNotFound) {
 		return nil, problem.New(problem.NotFound, "%q has not declined, so there is nothing to withdraw", in.Row)
 	}
 	return a.afterAction(ctx, in.ID, in.Row, err)
@@ -138,6 +142,6 @@ func (l Local) ReadRemarks(ctx context.Context, id string, read RemarksRead) ([]
 }
 
 // WithdrawDecline forgets a person's decline, and returns the person's row (withdraw-decline).
-func (l Local) WithdrawDecline(ctx context.Context, id, row string) (wedding.Row, error) {
+func (l Local) WithdrawDecline(ctx context.Context, id, row string) (messaging.Row, error) {
 	return bodyOf(call(ctx, l, "withdraw-decline", l.api.withdrawDecline, &rowInput{id, row}))
 }

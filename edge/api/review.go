@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
@@ -61,7 +62,7 @@ func (a *API) listUnreviewed(ctx context.Context, in *pageInput) (*body[Unreview
 	out.Missing, out.Count = gap, len(entries)
 	entries, out.Next = firstEntries(entries, in.Limit)
 	for _, e := range entries {
-		out.Items = append(out.Items, UnreviewedWedding{ID: wedding.PublicID(e.ID), Couple: e.Couple, Start: e.Start})
+		out.Items = append(out.Items, UnreviewedWedding{ID: facts.PublicID(e.ID), Couple: e.Couple, Start: e.Start})
 	}
 	return &body[Unreviewed]{out}, err
 }
@@ -85,7 +86,7 @@ func (a *API) reviewWedding(ctx context.Context, in *weddingInput) (_ *body[Revi
 		return nil, err
 	}
 	reviewed, err := a.cfg.Weddings.Review(ctx, w.ID)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil, unknownWedding(in.ID)
 	}
 	if reviewed {

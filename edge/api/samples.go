@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
@@ -12,7 +13,7 @@ import (
 
 // describe returns a vendor's description, or the zero value for an unknown vendor. It adds a sample for each custom
 // event type that has an example and that the vendor supports.
-func (a *API) describe(vendor string) adapter.Description {
+func (a *API) describe(vendor string) contract.Description {
 	d := vendors.Describe(vendor)
 	if len(d.Samples) == 0 {
 		return d
@@ -34,7 +35,7 @@ func (a *API) describe(vendor string) adapter.Description {
 	return d
 }
 
-func sampleOf(d adapter.Description, eventType string) int {
+func sampleOf(d contract.Description, eventType string) int {
 	return slices.IndexFunc(d.Samples, func(ev event.Event) bool { return ev.Type == eventType })
 }
 

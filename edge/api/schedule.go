@@ -7,31 +7,33 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // Schedule is a wedding's run sheet.
 type Schedule struct {
-	Version  uint64                    `json:"version" doc:"The wedding's version."`
-	Items    []wedding.ScheduledItem   `json:"items" nullable:"false" doc:"In order of time."`
-	Delay    int                       `json:"delay" doc:"The minutes by which the day runs late."`
-	Warnings []wedding.ScheduleWarning `json:"warnings" nullable:"false" doc:"What does not fit. A supplier's key sees only the warnings that concern that supplier."`
+	Version  uint64                     `json:"version" doc:"The wedding's version."`
+	Items    []runsheet.ScheduledItem   `json:"items" nullable:"false" doc:"In order of time."`
+	Delay    int                        `json:"delay" doc:"The minutes by which the day runs late."`
+	Warnings []runsheet.ScheduleWarning `json:"warnings" nullable:"false" doc:"What does not fit. A supplier's key sees only the warnings that concern that supplier."`
 
-	Unassigned []wedding.ScheduleWarning `json:"unassigned,omitempty" doc:"For a planner, a warning for each supplier whom no item names."`
+	Unassigned []runsheet.ScheduleWarning `json:"unassigned,omitempty" doc:"For a planner, a warning for each supplier whom no item names."`
 }
 
 // ChangedSchedule is a wedding after a change of its schedule, or as it would be after a dry run. Its RunSheet is
 // empty, because the other fields replace it.
 type ChangedSchedule struct {
 	PatchedWedding
-	Items    []wedding.ScheduledItem   `json:"items" nullable:"false" doc:"In order of time."`
-	Delay    int                       `json:"delay" doc:"The minutes by which the day runs late."`
-	Warnings []wedding.ScheduleWarning `json:"warnings" nullable:"false" doc:"What does not fit."`
+	Items    []runsheet.ScheduledItem   `json:"items" nullable:"false" doc:"In order of time."`
+	Delay    int                        `json:"delay" doc:"The minutes by which the day runs late."`
+	Warnings []runsheet.ScheduleWarning `json:"warnings" nullable:"false" doc:"What does not fit."`
 
-	Unassigned []wedding.ScheduleWarning `json:"unassigned,omitempty" doc:"For a planner, a warning for each supplier whom no item names."`
+	Unassigned []runsheet.ScheduleWarning `json:"unassigned,omitempty" doc:"For a planner, a warning for each supplier whom no item names."`
 }
 
 // ScheduleEdit has the parameters of every change of a schedule. It is exported because huma ignores unexported
@@ -72,7 +74,7 @@ type patchScheduleInput struct {
 
 type delayInput struct {
 	ScheduleEdit
-	Body wedding.Delay
+	Body runsheet.Delay
 }
 
 func (a *API) routeSchedule(r router) {
@@ -99,8 +101,8 @@ func (a *API) routeSchedule(r router) {
 		"Undo the delay", details("Items that have started keep their times."+delays))
 }
 
-func scheduleOf(version uint64, s wedding.RunSheet) Schedule {
-	return Schedule{version, append([]wedding.ScheduledItem{}, s.Items...), s.Delay, append([]wedding.ScheduleWarning{}, s.Warnings...), s.Unassigned}
+func scheduleOf(version uint64, s runsheet.RunSheet) Schedule {
+	return Schedule{version, append([]runsheet.ScheduledItem{}, s.Items...), s.Delay, append([]runsheet.ScheduleWarning{}, s.Warnings...), s.Unassigned}
 }
 
 func (a *API) getSchedule(ctx context.Context, in *weddingInput) (*tagged[Schedule], error) {
@@ -111,7 +113,7 @@ func (a *API) getSchedule(ctx context.Context, in *weddingInput) (*tagged[Schedu
 	return &tagged[Schedule]{etag(w.Version), scheduleOf(w.Version, w.RunSheet(viewer))}, nil
 }
 
-func (a *API) getItem(ctx context.Context, in *itemInput) (*tagged[wedding.ScheduledItem], error) {
+func (a *API) getItem(ctx context.Context, in *itemInput) (*tagged[runsheet.ScheduledItem], error) {
 	w, viewer, err := a.visibleWedding(ctx, in.ID)
 	if err != nil {
 		return nil, err
@@ -120,7 +122,7 @@ func (a *API) getItem(ctx context.Context, in *itemInput) (*tagged[wedding.Sched
 	if !ok {
 		return nil, unknownItem(in.ID, in.Item)
 	}
-	return &tagged[wedding.ScheduledItem]{etag(w.Version), item}, nil
+	return &tagged[runsheet.ScheduledItem]{etag(w.Version), item}, nil
 }
 
 func unknownItem(id, item string) error {
@@ -130,7 +132,7 @@ func unknownItem(id, item string) error {
 func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*changed[ChangedSchedule], error) {
 	action := map[bool]string{false: "wedding.item.put", true: "wedding.item.patch"}[partial]
 	return func(ctx context.Context, in *writeItemInput) (*changed[ChangedSchedule], error) {
-		return a.editSchedule(ctx, in.ItemEdit, action, in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
+		return a.editSchedule(ctx, in.ItemEdit, action, in.Item, func(w *wedding.Wedding, author facts.Owner) (facts.Changes, error) {
 			if _, ok := w.Item(in.Item); partial && !ok {
 				return nil, unknownItem(in.ID, in.Item)
 			}
@@ -143,18 +145,18 @@ func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*c
 }
 
 func (a *API) deleteItem(ctx context.Context, in *deleteItemInput) (*changed[ChangedSchedule], error) {
-	return a.editSchedule(ctx, in.ItemEdit, "wedding.item.delete", in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
+	return a.editSchedule(ctx, in.ItemEdit, "wedding.item.delete", in.Item, func(w *wedding.Wedding, author facts.Owner) (facts.Changes, error) {
 		if _, ok := w.Item(in.Item); !ok {
 			return nil, unknownItem(in.ID, in.Item)
 		}
-		return w.EditItems(map[string]*wedding.Item{in.Item: nil}, author)
+		return w.EditItems(map[string]*runsheet.Item{in.Item: nil}, author)
 	})
 }
 
 func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*changed[ChangedSchedule], error) {
 	items, invalid := in.Body.read()
 	ids := strings.Join(slices.Sorted(maps.Keys(items)), ", ")
-	return a.editSchedule(ctx, in.ItemEdit, "wedding.schedule.patch", ids, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
+	return a.editSchedule(ctx, in.ItemEdit, "wedding.schedule.patch", ids, func(w *wedding.Wedding, author facts.Owner) (facts.Changes, error) {
 		if invalid != nil {
 			return nil, invalid
 		}
@@ -165,12 +167,12 @@ func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*chang
 func (a *API) putDelay(ctx context.Context, in *delayInput) (*changed[ChangedSchedule], error) {
 	const action = "wedding.delay"
 	detail := fmt.Sprint(in.Body.Minutes, " minutes")
-	if c := callerOf(ctx); c.Bound() && !c.Plans() && wedding.Owner(c.Principal()).Couple() == "" {
+	if c := callerOf(ctx); c.Bound() && !c.Plans() && facts.Owner(c.Principal()).Couple() == "" {
 		err := problem.New(problem.OwnerBound, "a delay moves everybody's times, but the API key is bound to a supplier; change your own items instead")
 		a.audit(ctx, nil, action, in.ID, detail, err)
 		return nil, err
 	}
-	return a.editSchedule(ctx, ItemEdit{ScheduleEdit: in.ScheduleEdit}, action, detail, func(w *wedding.Wedding, _ wedding.Owner) (wedding.Changes, error) {
+	return a.editSchedule(ctx, ItemEdit{ScheduleEdit: in.ScheduleEdit}, action, detail, func(w *wedding.Wedding, _ facts.Owner) (facts.Changes, error) {
 		return w.RunLate(in.Body, a.cfg.Now())
 	})
 }
@@ -181,7 +183,7 @@ func (a *API) deleteDelay(ctx context.Context, in *ScheduleEdit) (*changed[Chang
 
 // editSchedule makes and audits the changes that edit returns for the current version of a wedding, which must exist.
 func (a *API) editSchedule(ctx context.Context, in ItemEdit, action, detail string,
-	edit func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error),
+	edit func(w *wedding.Wedding, author facts.Owner) (facts.Changes, error),
 ) (_ *changed[ChangedSchedule], err error) {
 	if !in.DryRun {
 		defer func() { a.audit(ctx, nil, action, in.ID, fmt.Sprintf("%.256s", detail), err) }()
@@ -190,7 +192,7 @@ func (a *API) editSchedule(ctx context.Context, in ItemEdit, action, detail stri
 		return nil, err
 	}
 	patch := &patchWeddingInput{ID: in.ID, IfMatch: in.IfMatch, TraceParent: in.TraceParent, DryRun: in.DryRun, Confirm: in.Confirm}
-	out, err := a.editWedding(ctx, patch, func(w *wedding.Wedding, e *actors.WeddingEdit) (err error) {
+	out, err := a.editWedding(ctx, patch, func(w *wedding.Wedding, e *weddings.Edit) (err error) {
 		e.Changes, err = edit(w, e.Author)
 		return err
 	})
@@ -198,12 +200,12 @@ func (a *API) editSchedule(ctx context.Context, in ItemEdit, action, detail stri
 		return nil, err
 	}
 	s := scheduleOf(out.Body.Version, out.Body.RunSheet)
-	out.Body.RunSheet = wedding.RunSheet{}
+	out.Body.RunSheet = runsheet.RunSheet{}
 	return &changed[ChangedSchedule]{out.Status, out.ETag, ChangedSchedule{out.Body, s.Items, s.Delay, s.Warnings, s.Unassigned}}, nil
 }
 
 // RunLate delays the rest of a wedding's day (put-delay). A delay of 0 minutes undoes the current one.
-func (l Local) RunLate(ctx context.Context, id string, d wedding.Delay, dryRun bool) (ChangedSchedule, error) {
+func (l Local) RunLate(ctx context.Context, id string, d runsheet.Delay, dryRun bool) (ChangedSchedule, error) {
 	out, err := call(ctx, l, "put-delay", l.api.putDelay, &delayInput{ScheduleEdit{ID: id, DryRun: dryRun}, d})
 	return out.Body, err
 }

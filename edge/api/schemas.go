@@ -8,7 +8,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // correctSchemas makes the schemas that huma has derived say what the API accepts and returns. The clients are generated
@@ -70,10 +70,10 @@ func documentPatches(doc *huma.OpenAPI) {
 	schedule.Properties[itemsField].AdditionalProperties = itemOrNull
 	named("SchedulePatch", schedule, doc.Paths["/api/weddings/{id}/schedule"].Patch)
 
-	facts := WeddingChanges{}.Schema(r)
-	facts.Properties[itemsField].AdditionalProperties = itemOrNull
-	facts.Properties[wedding.FactStatus].Enum = []any{wedding.Planned, wedding.Cancelled, wedding.Postponed}
-	named("WeddingPatch", facts, doc.Paths["/api/weddings/{id}"].Patch)
+	changes := WeddingChanges{}.Schema(r)
+	changes.Properties[itemsField].AdditionalProperties = itemOrNull
+	changes.Properties[facts.Status].Enum = []any{facts.Planned, facts.Cancelled, facts.Postponed}
+	named("WeddingPatch", changes, doc.Paths["/api/weddings/{id}"].Patch)
 
 	settings := SettingsChange{}.Schema(r)
 	for _, property := range settings.Properties {

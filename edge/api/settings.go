@@ -13,10 +13,11 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -32,7 +33,7 @@ type Setup struct {
 	LoopbackLinks string   `json:"loopbackLinks,omitempty" doc:"The URL in messages' links, if only this machine can open it."`
 	FailedTests   []string `json:"failedTests,omitempty" doc:"The accounts whose last test failed."`
 
-	Unheard *wedding.Unheard `json:"unheard,omitempty" doc:"Set while the replies to mails may not arrive."`
+	Unheard *readiness.Unheard `json:"unheard,omitempty" doc:"Set while the replies to mails may not arrive."`
 }
 
 // SettingsChange holds new values by the JSON names in [registry.Settings]. An empty value clears a setting.
@@ -105,7 +106,7 @@ func (a *API) Settings() registry.Settings { return a.SettingsOf("") }
 
 // inSettings reports whether the settings of the installation or an agency name an integration as an account.
 func (a *API) inSettings(in *event.Integration) bool {
-	if in.Account != "" || adapter.ReachOf(in.Category).Setting != "to" || a.registry == nil {
+	if in.Account != "" || contract.ReachOf(in.Category).Setting != "to" || a.registry == nil {
 		return false
 	}
 	return slices.ContainsFunc(append(a.registry.Agencies(), ""), func(agency string) bool {
@@ -189,7 +190,7 @@ func (a *API) changeSettings(ctx context.Context, agency string, given SettingsC
 				return err
 			}
 		}
-		if err := wedding.CheckOwners(s.FactOwners); err != nil {
+		if err := facts.CheckOwners(s.FactOwners); err != nil {
 			return &event.FieldError{Field: "factOwners", Reason: err.Error()}
 		}
 		if _, given := change[minorFactsField]; given {

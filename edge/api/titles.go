@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/eventtypes"
@@ -18,8 +18,7 @@ import (
 
 // Prefixes of generated ids.
 const (
-	integrationIDs = registry.GeneratedPrefix
-	mappingIDs     = "map_"
+	mappingIDs = "map_"
 )
 
 // Title returns an integration's display name. It falls back to the vendor and owner, or to an id that a user
@@ -32,15 +31,14 @@ func (in *integration) Title() string {
 }
 
 // OwnerTitle returns the name of an integration's owner, or else the owner's ID in words.
-func (in *integration) OwnerTitle() string { return cmp.Or(in.ownerName, OwnerWords(in.Owner)) }
-
-// OwnerWords formats owner variables for display. For example, supplierId=42 becomes "supplier 42".
-func OwnerWords(owner map[string]string) string { return registry.OwnerWords(owner) }
+func (in *integration) OwnerTitle() string {
+	return cmp.Or(in.ownerName, registry.OwnerWords(in.Owner))
+}
 
 // CategoryWords returns the display name of a category.
 func CategoryWords(c event.Category) string {
 	systems := map[event.Category]string{event.PhotographyCRM: "photography CRMs", event.VenueManagement: "venue systems"}
-	return cmp.Or(adapter.ReachOf(c).Name, systems[c], strings.ReplaceAll(string(c), "-", " "))
+	return cmp.Or(contract.ReachOf(c).Name, systems[c], strings.ReplaceAll(string(c), "-", " "))
 }
 
 // eventTypeNouns has a plural noun for each event type, for use in mapping titles.
@@ -101,7 +99,7 @@ func (a *API) targetTitle(t event.Target) string {
 	if e, there := a.cfg.Integrations.Lookup(t.Integration); there {
 		return a.integrationTitle(&e.Integration)
 	}
-	if strings.HasPrefix(t.Integration, integrationIDs) {
+	if strings.HasPrefix(t.Integration, registry.GeneratedPrefix) {
 		return "a deleted integration"
 	}
 	return t.Integration // it may be created later

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 func (a *API) noteTold(ctx context.Context, in *rowInput) (_ *struct{}, err error) {
@@ -23,7 +24,7 @@ func (a *API) noteTold(ctx context.Context, in *rowInput) (_ *struct{}, err erro
 
 // supplierOfRow returns the present or removed participant with a row, or nil. A removed one is also found after her row has
 // gone, and by her own ID unless a replacement has it.
-func supplierOfRow(w *wedding.Wedding, row string) *wedding.Participant {
+func supplierOfRow(w *wedding.Wedding, row string) *team.Participant {
 	if p := w.ParticipantByID(row); p != nil {
 		return p
 	}

@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
@@ -27,10 +29,10 @@ func mayReadWeddings(c *access.Caller) bool {
 }
 
 // idsOf returns a wedding's ID, followed by its aliases.
-func idsOf(e *wedding.Entry) []string { return append([]string{wedding.PublicID(e.ID)}, e.Aliases...) }
+func idsOf(e *wedding.Entry) []string { return append([]string{facts.PublicID(e.ID)}, e.Aliases...) }
 
 // viewerOf reports whether a caller may see a wedding, and as which owner. The owner is nil for the product and the wedding's agency.
-func viewerOf(c *access.Caller, e *wedding.Entry) (viewer wedding.Owner, ok bool) {
+func viewerOf(c *access.Caller, e *wedding.Entry) (viewer facts.Owner, ok bool) {
 	if c.Agency() != "" {
 		return nil, e.Agency == c.Agency()
 	}
@@ -43,7 +45,7 @@ func viewerOf(c *access.Caller, e *wedding.Entry) (viewer wedding.Owner, ok bool
 	}
 	names := e.Names()
 	if at := slices.IndexFunc(names, func(n event.WeddingName) bool { return reachesCouple(c, e, n) }); at >= 0 && e.Private == "" {
-		return wedding.Owner{string(names[at].Kind) + "Id": names[at].ID}, true
+		return facts.Owner{string(names[at].Kind) + "Id": names[at].ID}, true
 	}
 	if at := slices.IndexFunc(e.Channels, c.Reaches); at >= 0 {
 		return c.Author(e.Channels[at], nil), true
@@ -67,7 +69,7 @@ func seesWedding(c *access.Caller, e *wedding.Entry) bool {
 }
 
 // seesParticipant reports whether a caller who sees a wedding as viewer may know about one of its participants.
-func seesParticipant(c *access.Caller, viewer wedding.Owner, p *wedding.Participant) bool {
+func seesParticipant(c *access.Caller, viewer facts.Owner, p *team.Participant) bool {
 	if c.SomeChannels() && viewer.Couple() == "" && len(viewer) > 0 {
 		return slices.ContainsFunc(p.Channels, c.Reaches)
 	}
@@ -91,7 +93,7 @@ func (a *API) requireOneWedding(c *access.Caller, name event.WeddingName, found 
 }
 
 // readWedding is findWedding for an operation. Unless the ID is the wedding's own, as in a page's links, it must mean no other wedding.
-func (a *API) readWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
+func (a *API) readWedding(ctx context.Context, id string) (*wedding.Wedding, facts.Owner, error) {
 	w, viewer, err := a.findWedding(ctx, id)
 	if err != nil || id == w.ID {
 		return w, viewer, err
@@ -104,9 +106,9 @@ func (a *API) readWedding(ctx context.Context, id string) (*wedding.Wedding, wed
 
 // findWedding returns a wedding's record and the owner as whom the caller sees it. It returns wedding.ErrNotFound if
 // there is no such wedding, and errHidden, which wraps that error, if the caller may not see it.
-func (a *API) findWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
-	if a.cfg.Weddings == nil || id != wedding.PublicID(id) {
-		return nil, nil, wedding.ErrNotFound
+func (a *API) findWedding(ctx context.Context, id string) (*wedding.Wedding, facts.Owner, error) {
+	if a.cfg.Weddings == nil || id != facts.PublicID(id) {
+		return nil, nil, facts.ErrNotFound
 	}
 	w, err := a.cfg.Weddings.Get(ctx, id)
 	if err != nil {
@@ -119,12 +121,12 @@ func (a *API) findWedding(ctx context.Context, id string) (*wedding.Wedding, wed
 	return w, viewer, nil
 }
 
-var errHidden = fmt.Errorf("the caller may not see it: %w", wedding.ErrNotFound)
+var errHidden = fmt.Errorf("the caller may not see it: %w", facts.ErrNotFound)
 
 // visibleWedding is like readWedding, but reports a missing or hidden wedding as a problem.
-func (a *API) visibleWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
+func (a *API) visibleWedding(ctx context.Context, id string) (*wedding.Wedding, facts.Owner, error) {
 	w, viewer, err := a.readWedding(ctx, id)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		err = unknownWedding(id)
 	}
 	return w, viewer, err
@@ -155,7 +157,7 @@ func (a *API) managedWedding(ctx context.Context, id, why string) (*wedding.Wedd
 // weddingOrNew returns a wedding that the caller may see or, if there is none and the caller may create it, its first record.
 func (a *API) weddingOrNew(ctx context.Context, id string) (*wedding.Wedding, error) {
 	w, _, err := a.readWedding(ctx, id)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return a.firstRecord(ctx, id, err)
 	}
 	return w, err
@@ -185,15 +187,15 @@ func (a *API) checkNewWedding(id string) error {
 
 // lookupWedding returns the index entry of a wedding that the caller may see, or nil. If there is none, it returns
 // what the caller or one of the authors has said about the wedding in their own events.
-func (a *API) lookupWedding(c *access.Caller, id string, authors ...wedding.Owner) *wedding.Entry {
-	if a.cfg.Weddings == nil || id == "" || id != wedding.PublicID(id) {
+func (a *API) lookupWedding(c *access.Caller, id string, authors ...facts.Owner) *wedding.Entry {
+	if a.cfg.Weddings == nil || id == "" || id != facts.PublicID(id) {
 		return nil
 	}
 	if e := a.cfg.Weddings.Lookup(id); seesWedding(c, e) {
 		return e
 	}
-	for _, author := range append([]wedding.Owner{c.Principal()}, authors...) {
-		if e := a.cfg.Weddings.Lookup(wedding.PrivateID(id, author)); seesWedding(c, e) {
+	for _, author := range append([]facts.Owner{c.Principal()}, authors...) {
+		if e := a.cfg.Weddings.Lookup(facts.PrivateID(id, author)); seesWedding(c, e) {
 			return e
 		}
 	}
@@ -202,8 +204,8 @@ func (a *API) lookupWedding(c *access.Caller, id string, authors ...wedding.Owne
 
 // isNamed reports whether a couple's name contains every word of text, ignoring case and accents.
 func isNamed(couple, text string) bool {
-	couple = wedding.Fold(couple)
-	return couple != "" && !slices.ContainsFunc(strings.Fields(wedding.Fold(text)), func(word string) bool { return !strings.Contains(couple, word) })
+	couple = facts.Fold(couple)
+	return couple != "" && !slices.ContainsFunc(strings.Fields(facts.Fold(text)), func(word string) bool { return !strings.Contains(couple, word) })
 }
 
 // sanitize cleans the strings in a JSON object in place, as they would be in an event's payload.
@@ -221,8 +223,8 @@ func sanitize[T any](p Publisher, object *T) error {
 }
 
 // EngineWeddings returns the weddings of Config.Engine, or nil if it has none. They check no permissions.
-func (a *API) EngineWeddings() *actors.Weddings {
-	if engine, ok := a.cfg.Engine.(interface{ Weddings() *actors.Weddings }); ok {
+func (a *API) EngineWeddings() *weddings.Client {
+	if engine, ok := a.cfg.Engine.(interface{ Weddings() *weddings.Client }); ok {
 		return engine.Weddings()
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -46,7 +47,7 @@ var changeFields = func() (all []changeField) {
 		}
 	}
 	return append(all,
-		changeField{wedding.FactStatus, huma.TypeString, "planned, cancelled, or postponed, which clears the start."},
+		changeField{facts.Status, huma.TypeString, "planned, cancelled, or postponed, which clears the start."},
 		changeField{itemsField, huma.TypeObject, "Whole items of the schedule by id, as for a PATCH of the schedule. null removes an item."},
 		changeField{undoField, huma.TypeInteger, "A version from the history, whose change is reversed. It requires an API key that is not bound to an owner."},
 		changeField{draftField, huma.TypeInteger, "The revision of the wedding's draft, whose changes are made. It requires a planner's API key, and no other change."},
@@ -129,8 +130,8 @@ func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, er
 }
 
 // resolve returns the changes to a version of a wedding, with facts in place of items, undo and draft.
-func (c WeddingChanges) resolve(w *wedding.Wedding, author wedding.Owner) (changes wedding.Changes, err error) {
-	changes = wedding.Changes{}
+func (c WeddingChanges) resolve(w *wedding.Wedding, author facts.Owner) (changes facts.Changes, err error) {
+	changes = facts.Changes{}
 	var version uint64
 	misused := len(author) > 0 || len(c) > 1
 	switch {
@@ -196,7 +197,7 @@ func checkChange(name string, raw json.RawMessage) string {
 // clearable reports whether null clears a field.
 func clearable(name string) bool {
 	_, declared := fact.Named(name)
-	return declared && name != wedding.FactCouple
+	return declared && name != facts.Couple
 }
 
 func changeNames() string {

@@ -8,13 +8,15 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // linksMailed limits the weddings in a mail with links.
 const linksMailed = 12
 
 // WeddingsOf returns the next weddings at which one of w's participants works for the same agency. It checks no permissions.
-func (a *API) WeddingsOf(ctx context.Context, w *wedding.Wedding, p *wedding.Participant) ([]*wedding.Entry, error) {
+func (a *API) WeddingsOf(ctx context.Context, w *wedding.Wedding, p *team.Participant) ([]*wedding.Entry, error) {
 	yesterday := a.cfg.Now().AddDate(0, 0, -1).Format(time.DateOnly)
 	return a.cfg.Weddings.Find(ctx, wedding.Query{Owner: p.Owner, Limit: linksMailed, Match: func(e *wedding.Entry) bool {
 		return e.Private == "" && e.Agency == w.Agency && cmp.Or(e.Day(), yesterday) >= yesterday
@@ -22,7 +24,7 @@ func (a *API) WeddingsOf(ctx context.Context, w *wedding.Wedding, p *wedding.Par
 }
 
 // MailLinks sends a participant the links to her weddings, as a text in the given language. It checks no permissions.
-func (a *API) MailLinks(ctx context.Context, to wedding.Method, language, text string) error {
+func (a *API) MailLinks(ctx context.Context, to tracking.Method, language, text string) error {
 	e, ok := a.cfg.Integrations.Lookup(to.Integration)
 	if !ok {
 		return errors.New("the contact method no longer exists")

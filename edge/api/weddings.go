@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
@@ -69,7 +69,7 @@ func (a *API) eraseWedding(ctx context.Context, in *eraseInput) (*body[erasedWed
 	if err := requirePlanner(ctx, coversAllOwners); err != nil {
 		return nil, err
 	}
-	return a.erase(ctx, actors.Erase{Wedding: in.ID, Only: in.Body.DryRun})
+	return a.erase(ctx, erasure.Erase{Wedding: in.ID, Only: in.Body.DryRun})
 }
 
 func (a *API) erasePerson(ctx context.Context, in *erasePersonInput) (*body[erasedWedding], error) {
@@ -81,7 +81,7 @@ func (a *API) erasePerson(ctx context.Context, in *erasePersonInput) (*body[eras
 	return a.erase(ctx, what)
 }
 
-func (a *API) auditErasure(ctx context.Context, what actors.Erase, r ofWedding, err error) {
+func (a *API) auditErasure(ctx context.Context, what erasure.Erase, r ofWedding, err error) {
 	action, target := "wedding.erase", pseudonym(what.Wedding)
 	if what.Person != "" {
 		action, target = "person.erase", "a person" // a hashed phone number could be found by brute force
@@ -90,7 +90,7 @@ func (a *API) auditErasure(ctx context.Context, what actors.Erase, r ofWedding, 
 		r.Events, r.Deliveries, r.DeadLetters, r.Clients, r.Records, r.Rows), err)
 }
 
-func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWedding], err error) {
+func (a *API) erase(ctx context.Context, what erasure.Erase) (_ *body[erasedWedding], err error) {
 	who, err := a.subjectsOf(ctx, &what)
 	if err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 }
 
 // recopyWeddings brings ClickHouse's copy of the weddings up to date after an erasure.
-func (a *API) recopyWeddings(ctx context.Context, what actors.Erase) error {
+func (a *API) recopyWeddings(ctx context.Context, what erasure.Erase) error {
 	s := a.cfg.Analytics()
 	books, ok := s.(interface{ RefreshWeddings(context.Context) error })
 	if !ok {

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -64,12 +65,12 @@ func (n *node) patch(t *testing.T, id, body string, header ...string) api.Patche
 }
 
 // join adds a participant to a wedding, which it creates if necessary.
-func (n *node) join(t *testing.T, id, participant, body string) api.Participant {
+func (n *node) join(t *testing.T, id, participant, body string) resource.Participant {
 	t.Helper()
 	if n.do(t, "GET", "/api/weddings/"+id, "").status == http.StatusNotFound {
 		n.patch(t, id, `{"timeZone":"UTC"}`)
 	}
-	return into[api.Participant](t, n.do(t, "PUT", "/api/weddings/"+id+"/participants/"+participant, body))
+	return into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/"+id+"/participants/"+participant, body))
 }
 
 // published returns the type and the channel of each event of a patch.

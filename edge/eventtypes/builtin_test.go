@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 )
@@ -66,7 +67,7 @@ func sampleMessages(t *testing.T, in event.Integration) (all []event.Message) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := conn.(adapter.Receiver).Decode(&adapter.Inbound{Body: body})
+		got, err := conn.(contract.Receiver).Decode(&contract.Inbound{Body: body})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/edge/internal/present"
 )
 
@@ -75,7 +76,7 @@ func states() map[string]any {
 		event.WeddingChanged: wedding.View{
 			ID: "cpl_7Qm2x", Version: 4, ChangedAt: exampleTime(), Couple: "Amélie & Jonas", Start: "2027-06-19T16:00:00+02:00", Status: "planned",
 		},
-		event.RecipientsChanged: present.Recipients{Version: 4, Items: []wedding.Row{}},
+		event.RecipientsChanged: present.Recipients{Version: 4, Items: []messaging.Row{}},
 	}
 }
 

@@ -10,10 +10,13 @@ import (
 	"context"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -23,9 +26,9 @@ import (
 type Env struct {
 	Backend
 	Caller   *access.Caller
-	Editor   actors.ContactEditor // the caller, for Contacts
-	Weddings *actors.Weddings
-	Contacts *actors.Contacts
+	Editor   contacts.Editor // the caller, for Contacts
+	Weddings *weddings.Client
+	Contacts *contacts.Service
 	Now      func() time.Time
 }
 
@@ -43,7 +46,7 @@ type Backend interface {
 // Finder finds the weddings that the caller may see.
 type Finder interface {
 	// ReadWedding also returns the owner as whom the caller sees it. The error may be [wedding.ErrNotFound].
-	ReadWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error)
+	ReadWedding(ctx context.Context, id string) (*wedding.Wedding, facts.Owner, error)
 	Entries(ctx context.Context) ([]*wedding.Entry, error)
 	// Entry returns nil if there is no such wedding.
 	Entry(id string) *wedding.Entry
@@ -54,16 +57,16 @@ type Finder interface {
 
 // Patcher changes a wedding's facts.
 type Patcher interface {
-	Preview(ctx context.Context, id string, changes wedding.Changes, messages bool) (*Preview, error)
+	Preview(ctx context.Context, id string, changes facts.Changes, messages bool) (*Preview, error)
 	// Patch fails if the wedding has another version. With combine, a person gets one message for all weddings, and with silent, none.
-	Patch(ctx context.Context, id string, version uint64, changes wedding.Changes, combine, silent bool) (pending bool, err error)
+	Patch(ctx context.Context, id string, version uint64, changes facts.Changes, combine, silent bool) (pending bool, err error)
 	// HasChanges reports whether a patch would change nothing. pending means that the values are published but not saved.
-	HasChanges(ctx context.Context, id string, changes wedding.Changes) (applied, pending bool)
+	HasChanges(ctx context.Context, id string, changes facts.Changes) (applied, pending bool)
 }
 
 // People reads and changes a wedding's participants and its couple's addresses.
 type People interface {
-	ParticipantView(ctx context.Context, w *wedding.Wedding, p *wedding.Participant) resource.Participant
+	ParticipantView(ctx context.Context, w *wedding.Wedding, p *team.Participant) resource.Participant
 	// PutParticipant also sends the participant an introduction, if notify is set.
 	PutParticipant(ctx context.Context, id string, p resource.Participant, notify bool) error
 	RemoveParticipant(ctx context.Context, id, participant string) error
@@ -77,15 +80,15 @@ type Suppliers interface {
 	// Recognize gives p the owner of the matching known supplier, or a new owner.
 	Recognize(p resource.Participant, known []resource.Participant) resource.Participant
 	// NewOwner returns the owner under which the caller stores a contact.
-	NewOwner(wanted wedding.Owner) wedding.Owner
+	NewOwner(wanted facts.Owner) facts.Owner
 }
 
 // ContactStore writes contacts.
 type ContactStore interface {
 	SanitizeNames(name, role *string) error
-	CreateContact(ctx context.Context, c actors.Contact) error
+	CreateContact(ctx context.Context, c contacts.Contact) error
 	// UpdateContact fails if the stored contact has another revision.
-	UpdateContact(ctx context.Context, c actors.Contact) error
+	UpdateContact(ctx context.Context, c contacts.Contact) error
 }
 
 // SettingsStore has the settings of the caller's agency, or of the installation.

@@ -10,13 +10,13 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/input/contacts"
+	contactfile "github.com/wedsync/wedsync/edge/input/contacts"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/resource"
@@ -60,7 +60,7 @@ type ImportedContact struct {
 	Role      string            `json:"role,omitempty"`
 	Addresses []string          `json:"addresses,omitempty"`
 
-	contact actors.Contact
+	contact contacts.Contact
 }
 
 // contactImporter carries out one import of suppliers.
@@ -89,9 +89,9 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 	im.lenient = o.SkipMistakes
 	if im.lenient {
 		t.Rows = append(t.Rows, t.Partial...)
-		slices.SortFunc(t.Rows, func(a, b contacts.Row) int { return cmp.Compare(a.Line, b.Line) })
+		slices.SortFunc(t.Rows, func(a, b contactfile.Row) int { return cmp.Compare(a.Line, b.Line) })
 	}
-	t.Rows = slices.DeleteFunc(t.Rows, func(r contacts.Row) bool { return slices.Contains(o.Skip, r.Line) })
+	t.Rows = slices.DeleteFunc(t.Rows, func(r contactfile.Row) bool { return slices.Contains(o.Skip, r.Line) })
 	if err := im.preview(ctx, t); err != nil {
 		return nil, err
 	}
@@ -122,9 +122,9 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 
 // inspectContacts parses a list. In a review, it applies the remembered choices, and returns the layout to remember. The only title
 // of that is a checksum, so it fits no file of weddings.
-func inspectContacts(env Env, o ContactImport) (t *contacts.Table, layout registry.Layout, err error) {
-	options := contacts.Options{Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Review: o.Review}
-	t, err = contacts.Inspect(o.File, options)
+func inspectContacts(env Env, o ContactImport) (t *contactfile.Table, layout registry.Layout, err error) {
+	options := contactfile.Options{Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Review: o.Review}
+	t, err = contactfile.Inspect(o.File, options)
 	if !o.Review {
 		return t, layout, err
 	}
@@ -134,7 +134,7 @@ func inspectContacts(env Env, o ContactImport) (t *contacts.Table, layout regist
 		if slices.Equal(remembered.Titles, layout.Titles) {
 			options.Columns = maps.Collect(maps.All(remembered.Fields))
 			maps.Copy(options.Columns, o.Columns)
-			t, err = contacts.Inspect(o.File, options)
+			t, err = contactfile.Inspect(o.File, options)
 			t.Layout.Confirmed = remembered.Answers[confirmation] == signature(&t.Layout)
 		}
 	}
@@ -153,7 +153,7 @@ func (im *contactImporter) forgive(line int, err error) error {
 }
 
 // preview fills in the report, except for its mistakes.
-func (im *contactImporter) preview(ctx context.Context, t *contacts.Table) error {
+func (im *contactImporter) preview(ctx context.Context, t *contactfile.Table) error {
 	report := im.report
 	report.Notes = t.Notes
 	for _, c := range t.Columns {
@@ -162,7 +162,7 @@ func (im *contactImporter) preview(ctx context.Context, t *contacts.Table) error
 	for _, err := range t.Mistakes {
 		im.mistakes = append(im.mistakes, err.Error())
 	}
-	if slices.ContainsFunc(t.Rows, func(r contacts.Row) bool { return r.ID == "" }) {
+	if slices.ContainsFunc(t.Rows, func(r contactfile.Row) bool { return r.ID == "" }) {
 		directory, err := im.directory(ctx)
 		if err != nil {
 			return err
@@ -208,8 +208,8 @@ func (im *contactImporter) directory(ctx context.Context) ([]resource.Participan
 		return im.Directory(ctx)
 	}
 	var all []resource.Participant
-	for _, c := range im.Contacts.List(im.Editor, actors.ContactQuery{}) {
-		if wedding.Owner(c.Owner).Couple() == "" {
+	for _, c := range im.Contacts.List(im.Editor, contacts.Query{}) {
+		if facts.Owner(c.Owner).Couple() == "" {
 			all = append(all, resource.Participant{Owner: c.Owner, Name: c.Name, Email: c.First(event.AddressEmail), Mobile: c.First(event.AddressPhone)})
 		}
 	}
@@ -217,7 +217,7 @@ func (im *contactImporter) directory(ctx context.Context) ([]resource.Participan
 }
 
 // previewRow returns nil for a row that is left out with a note.
-func (im *contactImporter) previewRow(row contacts.Row) (*ImportedContact, error) {
+func (im *contactImporter) previewRow(row contactfile.Row) (*ImportedContact, error) {
 	if err := im.SanitizeNames(&row.Name, &row.Role); err != nil {
 		return nil, err
 	}
@@ -260,7 +260,7 @@ const (
 )
 
 // ownerOf returns the supplier that a row is. It notes why if the row must be left out.
-func (im *contactImporter) ownerOf(row contacts.Row) (_ wedding.Owner, ok bool) {
+func (im *contactImporter) ownerOf(row contactfile.Row) (_ facts.Owner, ok bool) {
 	if row.ID != "" {
 		return im.NewOwner(ownerInCell(row.ID)), true
 	}
@@ -297,11 +297,11 @@ func (im *contactImporter) ownerOf(row contacts.Row) (_ wedding.Owner, ok bool) 
 }
 
 // ownerInCell reads an ID such as 42 or venueId=7.
-func ownerInCell(text string) wedding.Owner {
+func ownerInCell(text string) facts.Owner {
 	if !strings.Contains(text, "=") {
-		return wedding.Owner{wedding.SupplierVar: text}
+		return facts.Owner{facts.SupplierVar: text}
 	}
-	owner := wedding.Owner{}
+	owner := facts.Owner{}
 	for pair := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(pair, "=")
 		owner[name] = value
@@ -318,7 +318,7 @@ func kindOfAddress(text string) event.AddressKind {
 
 // complete returns a contact with those of a row's values that it lacks. A phone number or a preference that cannot be stored is
 // left out with a note.
-func (im *contactImporter) complete(c actors.Contact, row contacts.Row) (actors.Contact, error) {
+func (im *contactImporter) complete(c contacts.Contact, row contactfile.Row) (contacts.Contact, error) {
 	c.Name, c.Role = cmp.Or(c.Name, row.Name), cmp.Or(c.Role, row.Role)
 	if err := im.Contacts.Check(im.Editor, c); err != nil {
 		return c, err
@@ -338,7 +338,7 @@ func (im *contactImporter) complete(c actors.Contact, row contacts.Row) (actors.
 			text = number.Value
 		}
 		more := c
-		more.Addresses = append(slices.Clip(c.Addresses), actors.ContactAddress{Address: text})
+		more.Addresses = append(slices.Clip(c.Addresses), contacts.ContactAddress{Address: text})
 		switch has := c.First(kind); {
 		case has != "" && !address.Same(has, text):
 			im.note("line %d: %s keeps the address %s; the file has %s", row.Line, c.Name, has, text)

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
@@ -31,7 +32,7 @@ func (im *importer) compareCouple(r *ImportedRow, w *wedding.Wedding) {
 	if r.imported[coupleCell] == checksum(cell) {
 		return
 	}
-	if r.Status == wedding.Cancelled || r.Status == wedding.Postponed { // the import's own change would reach them as news
+	if r.Status == facts.Cancelled || r.Status == facts.Postponed { // the import's own change would reach them as news
 		r.note("the couple's address %s is left out, because the wedding is %s", cell, r.Status)
 		return
 	}

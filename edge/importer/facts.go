@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
@@ -19,12 +20,12 @@ import (
 // compareFacts keeps the cells that have changed since the last import. If the wedding's value has changed too, or the cell
 // has a value that the wedding has left behind, the planner decides.
 func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *wedding.View) {
-	dated := []string{wedding.FactStart, wedding.FactEnd}
-	if r.Status == wedding.Postponed && !im.endsPostponement(r, view) {
+	dated := []string{facts.Start, facts.End}
+	if r.Status == facts.Postponed && !im.endsPostponement(r, view) {
 		switch {
 		case w.Version == 0:
 			r.doubt("the wedding is postponed, so it is stored as planned, with its date to be announced")
-		case !view.Postponed && r.Start != "" && w.Imported[wedding.FactStatus] != checksum(r.Status):
+		case !view.Postponed && r.Start != "" && w.Imported[facts.Status] != checksum(r.Status):
 			r.doubt("the wedding is postponed, so %s is read as its old date and left out; suppliers read that the date is to be announced", r.day())
 		}
 		maps.DeleteFunc(r.cells, func(name string, _ json.RawMessage) bool { return slices.Contains(dated, name) })
@@ -32,21 +33,21 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 	}
 	all := maps.Clone(r.cells)
 	stale := false // the start is not the file's, so the file's end does not belong to it
-	for _, name := range lists.Distinct(slices.Concat([]string{wedding.FactCouple}, dated, slices.Sorted(maps.Keys(r.cells)))) {
+	for _, name := range lists.Distinct(slices.Concat([]string{facts.Couple}, dated, slices.Sorted(maps.Keys(r.cells)))) {
 		c, last := ImportChange{name, valueIn(view, name), resource.PlainValue(r.cells[name])}, w.Imported[name]
 		if c.New == "" {
 			continue
 		}
 		r.imported[name] = checksum(c.New)
-		former := slices.ContainsFunc(w.History, func(h wedding.Change) bool { return h.Fact == name && h.Previous != "" && sameCell(h.Previous, c.New) })
-		untouched := last == checksum(c.Old) || last == "" && c.Old != wedding.Postponed
+		former := slices.ContainsFunc(w.History, func(h facts.Change) bool { return h.Fact == name && h.Previous != "" && sameCell(h.Previous, c.New) })
+		untouched := last == checksum(c.Old) || last == "" && c.Old != facts.Postponed
 		fileIsNewer := untouched && !former
 		apply := w.Version == 0 || im.Overwrite || fileIsNewer
-		respelled := name == wedding.FactCouple && c.Old != "" && slices.Equal(weddingid.NamesIn(c.Old), weddingid.NamesIn(c.New))
+		respelled := name == facts.Couple && c.Old != "" && slices.Equal(weddingid.NamesIn(c.Old), weddingid.NamesIn(c.New))
 		unchanged := w.Version > 0 && sameCell(c.Old, c.New)
 		onlyRespelled := respelled && last == "" && !im.Overwrite && !im.export
 		switch {
-		case unchanged, name == wedding.FactEnd && stale, onlyRespelled:
+		case unchanged, name == facts.End && stale, onlyRespelled:
 			delete(r.cells, name)
 			continue
 		case !apply && last != checksum(c.New):
@@ -54,7 +55,7 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 		case !apply && im.export: // the planner may have typed the value again
 			apply = im.prefersFile(r, name, factOf(name, view), c, factOf(name, view)+" stays as it is")
 		}
-		if apply && name == wedding.FactStart {
+		if apply && name == facts.Start {
 			apply = im.confirmsPast(r, w, view)
 		}
 		if w.Version == 0 { // a new wedding has no status yet
@@ -63,14 +64,14 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 		if apply {
 			r.Changes = append(r.Changes, c)
 		} else {
-			r.Kept, stale = append(r.Kept, c), stale || name == wedding.FactStart
+			r.Kept, stale = append(r.Kept, c), stale || name == facts.Start
 			delete(r.cells, name)
 		}
 	}
 	for name, cell := range all { // a new venue would drop the room and the capacity that the file still has
 		d, _ := fact.Named(name)
-		goesWithPlace := d.Within == wedding.FactPlace || name == wedding.FactCapacity
-		if goesWithPlace && r.cells[wedding.FactPlace] != nil && sameCell(valueIn(view, name), resource.PlainValue(cell)) {
+		goesWithPlace := d.Within == facts.Place || name == facts.Capacity
+		if goesWithPlace && r.cells[facts.Place] != nil && sameCell(valueIn(view, name), resource.PlainValue(cell)) {
 			r.cells[name] = cell
 		}
 	}
@@ -82,13 +83,13 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 // valueIn returns a wedding's fact or status as a file has it.
 func valueIn(view *wedding.View, name string) string {
 	switch name {
-	case wedding.FactStart:
+	case facts.Start:
 		return view.Start
-	case wedding.FactEnd:
+	case facts.End:
 		return view.End
-	case wedding.FactStatus:
-		if view.Postponed && view.Status != wedding.Cancelled {
-			return wedding.Postponed
+	case facts.Status:
+		if view.Postponed && view.Status != facts.Cancelled {
+			return facts.Postponed
 		}
 		return view.Status
 	}
@@ -129,20 +130,20 @@ func (im *importer) endsPostponement(r *ImportedRow, view *wedding.View) bool {
 	}
 	answer := im.ask(r, ImportQuestion{
 		ID: r.questionID("newDate"), Text: fmt.Sprintf("Line %d: the wedding of %s is postponed, but has a date. Is that its new date?", r.Line, view.Couple),
-		Choices: []ImportChoice{{"file", "Yes, it takes place on " + ImportedValue(wedding.FactStart, r.Start)}, {"wedsync", "No, it stays postponed"}},
+		Choices: []ImportChoice{{"file", "Yes, it takes place on " + ImportedValue(facts.Start, r.Start)}, {"wedsync", "No, it stays postponed"}},
 		Later:   fmt.Sprintf("the date in line %d is left out, because the wedding is postponed", r.Line),
 	})
 	if answer == "file" {
-		delete(r.cells, wedding.FactStatus)
+		delete(r.cells, facts.Status)
 	}
 	return answer == "file"
 }
 
 // askAboutEmptied asks whether to remove the values whose cells are empty in an export.
-func (im *importer) askAboutEmptied(r *ImportedRow, view *wedding.View, cells wedding.Changes) {
-	for _, name := range []string{wedding.FactStart, wedding.FactEnd, "place", "room", wedding.FactGuestCount, wedding.FactCapacity} {
+func (im *importer) askAboutEmptied(r *ImportedRow, view *wedding.View, cells facts.Changes) {
+	for _, name := range []string{facts.Start, facts.End, "place", "room", facts.GuestCount, facts.Capacity} {
 		d, _ := fact.Named(name)
-		value, undated := valueIn(view, name), d.Type == fact.Time && r.Status == wedding.Postponed
+		value, undated := valueIn(view, name), d.Type == fact.Time && r.Status == facts.Postponed
 		if value == "" || cells[name] != nil || undated || im.hasSkippedCell(r) {
 			continue
 		}
@@ -160,7 +161,7 @@ func (im *importer) askAboutEmptied(r *ImportedRow, view *wedding.View, cells we
 
 // showResult makes a row show what the wedding will have, including the values that follow from its cells.
 func (r *ImportedRow) showResult(before, after *wedding.View) {
-	for _, name := range []string{wedding.FactStart, wedding.FactEnd, "room", "address", "setupTime"} {
+	for _, name := range []string{facts.Start, facts.End, "room", "address", "setupTime"} {
 		c := ImportChange{name, valueIn(before, name), valueIn(after, name)}
 		switch at := slices.IndexFunc(r.Changes, func(other ImportChange) bool { return other.Field == name }); {
 		case slices.Contains(r.Proposed, name):
@@ -170,17 +171,17 @@ func (r *ImportedRow) showResult(before, after *wedding.View) {
 			r.Changes = append(r.Changes, c)
 		}
 	}
-	if r.Status == wedding.Postponed && after.Start == "" {
+	if r.Status == facts.Postponed && after.Start == "" {
 		r.Start, r.End = "", ""
-		r.Status = valueIn(after, wedding.FactStatus) // a wedding that has never had a date cannot be postponed
+		r.Status = valueIn(after, facts.Status) // a wedding that has never had a date cannot be postponed
 	}
 	for i, c := range r.Changes {
 		switch c.Field {
-		case wedding.FactStatus:
+		case facts.Status:
 			r.Changes[i].New = r.Status
-		case wedding.FactStart:
+		case facts.Start:
 			r.Start = c.New
-		case wedding.FactEnd:
+		case facts.End:
 			r.End = c.New
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 )
 
@@ -19,13 +19,13 @@ type knownSuppliers struct {
 func indexSuppliers(directory []resource.Participant) knownSuppliers {
 	k := knownSuppliers{byAddress: map[string][]resource.Participant{}, byName: map[string][]resource.Participant{}, reachable: map[string]bool{}}
 	for _, p := range directory {
-		name := wedding.Fold(p.Name)
+		name := facts.Fold(p.Name)
 		k.byName[name] = append(k.byName[name], p)
 		for _, text := range []string{p.Email, p.Mobile} {
 			if text != "" {
 				key := address.Key(text)
 				k.byAddress[key] = append(k.byAddress[key], p)
-				k.reachable[wedding.Owner(p.Owner).String()] = true
+				k.reachable[facts.Owner(p.Owner).String()] = true
 			}
 		}
 	}
@@ -39,5 +39,5 @@ func (k knownSuppliers) candidates(p resource.Participant, country string) []res
 		mobile, _ := address.ParsePhone(p.Mobile, country) // an invalid number matches nobody
 		text = mobile.Value
 	}
-	return slices.Concat(k.byAddress[address.Key(text)], k.byName[wedding.Fold(p.Name)])
+	return slices.Concat(k.byAddress[address.Key(text)], k.byName[facts.Fold(p.Name)])
 }

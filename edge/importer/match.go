@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
@@ -70,7 +71,7 @@ func (im *importer) recognize(ctx context.Context) error {
 				place = w.Outline().Place
 				places[e.ID] = place
 			}
-			if r.Place != "" && wedding.Fold(place) == wedding.Fold(r.Place) || slices.ContainsFunc(weddingid.NamesIn(e.Couple), func(name string) bool { return slices.Contains(weddingid.NamesIn(r.Couple), name) }) {
+			if r.Place != "" && facts.Fold(place) == facts.Fold(r.Place) || slices.ContainsFunc(weddingid.NamesIn(e.Couple), func(name string) bool { return slices.Contains(weddingid.NamesIn(r.Couple), name) }) {
 				q.Choices = append(q.Choices, ImportChoice{e.ID, "Yes, " + describeWedding(e.Couple, e.Start, place)})
 			}
 		}
@@ -88,13 +89,13 @@ func (im *importer) recognize(ctx context.Context) error {
 func shareAddresses(suppliers map[int][]weddings.Supplier) {
 	emails := map[string][]string{}
 	for _, s := range slices.Concat(slices.Collect(maps.Values(suppliers))...) {
-		if name := wedding.Fold(s.Name); s.Email != "" {
+		if name := facts.Fold(s.Name); s.Email != "" {
 			emails[name] = lists.Distinct(append(emails[name], s.Email))
 		}
 	}
 	for _, all := range suppliers {
 		for i, s := range all {
-			if known := emails[wedding.Fold(s.Name)]; s.Email == "" && len(known) == 1 {
+			if known := emails[facts.Fold(s.Name)]; s.Email == "" && len(known) == 1 {
 				all[i].Email = known[0]
 			}
 		}
@@ -102,7 +103,7 @@ func shareAddresses(suppliers map[int][]weddings.Supplier) {
 }
 
 func describeWedding(couple, start, place string) string {
-	return strings.Join(slices.DeleteFunc([]string{couple, ImportedValue(wedding.FactStart, start), place}, func(part string) bool { return part == "" }), ", ")
+	return strings.Join(slices.DeleteFunc([]string{couple, ImportedValue(facts.Start, start), place}, func(part string) bool { return part == "" }), ", ")
 }
 
 // ask adds a question to a row, and returns the request's answer if it is one of the choices.
@@ -128,7 +129,7 @@ func (im *importer) resolveRow(ctx context.Context, r *ImportedRow) error {
 		return err
 	}
 	switch found, _, err := im.ReadWedding(ctx, r.ID); {
-	case errors.Is(err, wedding.ErrNotFound):
+	case errors.Is(err, facts.ErrNotFound):
 		return nil
 	case err != nil:
 		return err
@@ -146,7 +147,7 @@ func (im *importer) kindOf(id string) event.IDKind {
 	if at < 0 || id == "" || im.IDFrom != "" {
 		return event.BareID
 	}
-	title := wedding.Fold(im.report.Columns[at].Title)
+	title := facts.Fold(im.report.Columns[at].Title)
 	mentions := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(title, word) })
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/resource"
@@ -45,9 +46,9 @@ type ImportedRow struct {
 	unintroduced []string // the IDs of the participants who have been stored quietly
 	status       string   // the wedding's, after the import
 
-	cells     wedding.Changes // after compare, only those to apply
-	hasID     bool            // the ID is from the file
-	kind      event.IDKind    // of the ID in the file
+	cells     facts.Changes // after compare, only those to apply
+	hasID     bool          // the ID is from the file
+	kind      event.IDKind  // of the ID in the file
 	suppliers []weddings.Supplier
 	uid       string   // of a calendar's entry
 	addresses []string // the couple's; after compare, those to store, or nil
@@ -105,7 +106,7 @@ func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	}
 	w, viewer, err := im.ReadWedding(ctx, r.ID)
 	exists := err == nil
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		w, err = wedding.New(r.ID), nil
 		if len(r.cells) == 0 {
 			r.mistake = fmt.Sprintf("no wedding has the ID %.40q; import it first, or enter the couple or the date", r.ID)
@@ -213,7 +214,7 @@ func (im *importer) apply(ctx context.Context, r *ImportedRow) error {
 	}
 	if len(r.joins) > 0 {
 		err := im.Weddings.SetImported(ctx, r.ID, r.begun)
-		if err != nil && !errors.Is(err, wedding.ErrNotFound) { // its first supplier may create the wedding
+		if err != nil && !errors.Is(err, facts.ErrNotFound) { // its first supplier may create the wedding
 			return err
 		}
 	}

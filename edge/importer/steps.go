@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // The values of [Import.Step].
@@ -38,12 +41,12 @@ func (im *importer) planMessages(r *ImportedRow, w *wedding.Wedding, changes []I
 	informed := map[string]bool{} // by owner
 	for _, row := range im.Weddings.Rows(w) {
 		p := w.ParticipantByID(row.Participant)
-		if p == nil || row.Kind != wedding.KindParticipant {
+		if p == nil || row.Kind != tracking.KindParticipant {
 			continue
 		}
 		m := ImportMessage{Participant: p.ID, Name: row.Name, Address: cmp.Or(row.Email(), row.Phone), About: aboutDetails}
-		assumed := row.State == wedding.NotNotified && len(row.Holds) == 0 && !p.Loaded.IsZero()
-		informed[p.Owner.String()] = len(row.Holds) > 0 || row.State != wedding.NotNotified && row.State != wedding.Unreachable
+		assumed := row.State == tracking.NotNotified && len(row.Holds) == 0 && !p.Loaded.IsZero()
+		informed[p.Owner.String()] = len(row.Holds) > 0 || row.State != tracking.NotNotified && row.State != tracking.Unreachable
 		if slices.Contains(r.leaves, p.ID) {
 			m.About = "No longer needed"
 			r.Messages = append(r.Messages, m)
@@ -63,7 +66,7 @@ func (im *importer) planMessages(r *ImportedRow, w *wedding.Wedding, changes []I
 		r.Messages = append(r.Messages, m)
 	}
 	for _, p := range r.joins {
-		owner := wedding.Owner(p.Owner).String()
+		owner := facts.Owner(p.Owner).String()
 		m := ImportMessage{Participant: p.ID, Name: p.Name, Address: cmp.Or(p.Email, p.Mobile), About: aboutDetails}
 		if informed[owner] {
 			m.About = "The details, if their address or their work changes"
@@ -78,10 +81,10 @@ func (im *importer) planMessages(r *ImportedRow, w *wedding.Wedding, changes []I
 
 // isUpcoming reports whether a row's wedding is still to take place.
 func (im *importer) isUpcoming(r *ImportedRow, w *wedding.Wedding) bool {
-	if r.status == wedding.Cancelled {
+	if r.status == facts.Cancelled {
 		return false
 	}
-	if r.cells[wedding.FactStart] != nil && r.Start != "" {
+	if r.cells[facts.Start] != nil && r.Start != "" {
 		return r.day() >= im.Now().Format(time.DateOnly)
 	}
 	return !w.Over(im.Now())
@@ -95,7 +98,7 @@ func (im *importer) finishStep(ctx context.Context, r *ImportedRow) error {
 			notify[p.ID] = true
 		}
 		err := im.Weddings.Welcome(ctx, r.ID, notify, true)
-		if errors.Is(err, wedding.ErrNotFound) && r.Pending {
+		if errors.Is(err, facts.ErrNotFound) && r.Pending {
 			return nil
 		}
 		return err
@@ -105,7 +108,7 @@ func (im *importer) finishStep(ctx context.Context, r *ImportedRow) error {
 	}
 	for _, id := range r.unintroduced {
 		err := im.Weddings.AskAgain(ctx, r.ID, id)
-		if err != nil && !errors.Is(err, wedding.ErrOver) && !errors.Is(err, wedding.ErrUnreachable) { // the wedding's page shows those
+		if err != nil && !errors.Is(err, facts.ErrOver) && !errors.Is(err, messaging.ErrUnreachable) { // the wedding's page shows those
 			return err
 		}
 	}

@@ -13,6 +13,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 )
@@ -23,16 +25,16 @@ const supplierCell = "supplier "
 // joining takes the place of a supplier's checksum until both the participant and the contact are stored.
 const joining = "joining"
 
-// team is a wedding's suppliers while those of a row are compared with them.
-type team struct {
+// roster is a wedding's suppliers while those of a row are compared with them.
+type roster struct {
 	wedding *wedding.Wedding
 	present []resource.Participant
 	byName  []resource.Participant // in this wedding, a name is enough to recognize a supplier
 	listed  map[string]bool        // the IDs and the keys of the checksums of those in the row
 }
 
-func supplierKey(owner wedding.Owner, role string) string {
-	return supplierCell + owner.String() + " " + checksum(wedding.Fold(role))
+func supplierKey(owner facts.Owner, role string) string {
+	return supplierCell + owner.String() + " " + checksum(facts.Fold(role))
 }
 
 // compareSuppliers finds the suppliers whose cells have changed since the last import.
@@ -45,7 +47,7 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 		return
 	}
 	r.begun = maps.Collect(maps.All(w.Imported))
-	t := &team{wedding: w, listed: map[string]bool{}}
+	t := &roster{wedding: w, listed: map[string]bool{}}
 	for _, p := range w.Active() {
 		t.present, t.byName = append(t.present, im.ParticipantView(ctx, w, p)), append(t.byName, resource.Participant{Name: p.Name, Role: p.OwnRole(), Owner: p.Owner})
 	}
@@ -64,7 +66,7 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 }
 
 // askAboutMissing asks whether to remove a supplier whose row an export lacks. key names the supplier's checksum.
-func (im *importer) askAboutMissing(r *ImportedRow, p *wedding.Participant, key string) {
+func (im *importer) askAboutMissing(r *ImportedRow, p *team.Participant, key string) {
 	answer := im.ask(r, ImportQuestion{
 		ID: r.questionID("missing." + p.ID), Text: fmt.Sprintf("Line %d: %s works on this wedding, but is not in the file. Remove them?", r.Line, p.Name),
 		Choices: []ImportChoice{{"wedsync", "No, keep them"}, {"file", "Yes, remove them and tell them"}},
@@ -77,7 +79,7 @@ func (im *importer) askAboutMissing(r *ImportedRow, p *wedding.Participant, key 
 }
 
 // recognizeSupplier returns the participant that a row's supplier would be.
-func (im *importer) recognizeSupplier(r *ImportedRow, t *team, s weddings.Supplier) resource.Participant {
+func (im *importer) recognizeSupplier(r *ImportedRow, t *roster, s weddings.Supplier) resource.Participant {
 	p := resource.Participant{Name: s.Name, Role: s.Role, Email: s.Email, Phone: s.Phone}
 	if _, err := address.ParsePhone(s.Phone, im.Settings().Country); err == nil && s.Email == "" {
 		p.Mobile = s.Phone
@@ -95,11 +97,11 @@ func (im *importer) recognizeSupplier(r *ImportedRow, t *team, s weddings.Suppli
 	return p
 }
 
-func (im *importer) compareSupplier(r *ImportedRow, t *team, s weddings.Supplier) {
+func (im *importer) compareSupplier(r *ImportedRow, t *roster, s weddings.Supplier) {
 	p := im.recognizeSupplier(r, t, s)
 	key, sum := supplierKey(p.Owner, s.Role), checksum(fmt.Sprint(p.Name, p.Email, p.Mobile, p.Phone, s.Cancelled))
 	at := slices.IndexFunc(t.present, func(other resource.Participant) bool {
-		return other.SamePerson(&p) && (other.Role == p.Role || wedding.SameRole(other.Role, p.Role))
+		return other.SamePerson(&p) && (other.Role == p.Role || team.SameRole(other.Role, p.Role))
 	})
 	if at < 0 {
 		at = slices.IndexFunc(t.present, func(other resource.Participant) bool { return other.SamePerson(&p) && !t.listed[other.ID] })
@@ -132,7 +134,7 @@ func (im *importer) compareSupplier(r *ImportedRow, t *team, s weddings.Supplier
 		r.leaves, r.Changes = append(r.leaves, p.ID), append(r.Changes, ImportChange{Field: c.Field, Old: c.Old})
 	case s.Cancelled:
 		r.notes = append(r.notes, fmt.Sprintf("%s is not booked for the wedding in line %d, and is not added", s.Name, r.Line))
-	case at < 0 && r.Status == wedding.Postponed && !im.export: // the supplier was booked for the old date
+	case at < 0 && r.Status == facts.Postponed && !im.export: // the supplier was booked for the old date
 		r.note("%s is not added, because the file says that the wedding is postponed; import it again once it has the new date", s.Name)
 		delete(r.imported, key)
 	case at >= 0 && upToDate && !unfinished:
@@ -171,11 +173,11 @@ func (im *importer) asksToReturn(r *ImportedRow, p resource.Participant, s weddi
 
 // countIntroduction counts the message to a supplier who joins, or says that the supplier has no address.
 func (im *importer) countIntroduction(r *ImportedRow, p *resource.Participant, s weddings.Supplier) {
-	if r.Status == wedding.Cancelled {
+	if r.Status == facts.Cancelled {
 		r.note("%s is added, but is not notified, because the wedding is cancelled", s.Name)
 		return
 	}
-	if p.Email+p.Mobile != "" || im.known.reachable[wedding.Owner(p.Owner).String()] {
+	if p.Email+p.Mobile != "" || im.known.reachable[facts.Owner(p.Owner).String()] {
 		r.Deliveries++
 	} else if s.Email == "" {
 		r.doubt("%s has no address, and cannot be told anything until you add one", s.Name)

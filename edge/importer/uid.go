@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 )
 
@@ -29,7 +29,7 @@ func (im *importer) recognizeEntries(ctx context.Context) error {
 	}
 	for _, entry := range entries {
 		w, _, err := im.ReadWedding(ctx, entry.ID)
-		if errors.Is(err, wedding.ErrNotFound) { // it has just been erased
+		if errors.Is(err, facts.ErrNotFound) { // it has just been erased
 			continue
 		}
 		if err != nil {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
@@ -35,13 +35,13 @@ func (im *importer) stillUnticked(t *weddings.Table) (lines []int, questions []w
 	sums := rowChecksums(&t.Layout)
 	for _, r := range t.Rows {
 		id := fmt.Sprint(r.Line, ".booked")
-		if !slices.Contains(im.unticked, sums[r.Line]) || im.Answers[id] == wedding.Planned {
+		if !slices.Contains(im.unticked, sums[r.Line]) || im.Answers[id] == facts.Planned {
 			continue
 		}
 		lines = append(lines, r.Line)
 		questions = append(questions, weddings.Question{
 			ID: id, Text: fmt.Sprintf("You left line %d out of an earlier import. Import it now?", r.Line), Answer: "skip",
-			Choices: []weddings.Choice{{Value: wedding.Planned, Label: "Import it"}, {Value: "skip", Label: "Leave it out"}},
+			Choices: []weddings.Choice{{Value: facts.Planned, Label: "Import it"}, {Value: "skip", Label: "Leave it out"}},
 		})
 	}
 	return lines, questions

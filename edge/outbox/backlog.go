@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 const (
@@ -137,7 +138,7 @@ func (s *session) outlineChange(g group) outline {
 	return o
 }
 
-func ownerOf(supplier string) string { return wedding.Owner{wedding.SupplierVar: supplier}.String() }
+func ownerOf(supplier string) string { return facts.Owner{facts.SupplierVar: supplier}.String() }
 
 // addWedding notes a wedding, unless it is nil.
 func (o *outline) addWedding(e *wedding.Entry) {

@@ -13,14 +13,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // admittedKey is the receipt that has tally.admitted, for the next reader.
 const admittedKey = "outbox.admitted"
 
 // admit reports whether the reported removals of a change may take effect, because none is one of many.
-func (s *session) admit(ctx context.Context, rows []row, removals []api.OutboxRemoval) (bool, error) {
+func (s *session) admit(ctx context.Context, rows []row, removals []mirror.OutboxRemoval) (bool, error) {
 	if slices.ContainsFunc(rows, s.isUncounted) {
 		if err := s.takeCensus(ctx); err != nil {
 			return false, err
@@ -29,7 +29,7 @@ func (s *session) admit(ctx context.Context, rows []row, removals []api.OutboxRe
 	var own []sighting
 	for _, r := range rows {
 		for _, seen := range s.tally.pending[*r.Change] {
-			applies := slices.ContainsFunc(removals, func(r api.OutboxRemoval) bool { return categoryOf(r) == seen.Category })
+			applies := slices.ContainsFunc(removals, func(r mirror.OutboxRemoval) bool { return categoryOf(r) == seen.Category })
 			if applies && r.isFresh() && !slices.Contains(own, seen) {
 				own = append(own, seen)
 			}
@@ -60,11 +60,11 @@ func (s *session) isUncounted(r row) bool {
 }
 
 // countAhead counts a transaction's removals before the first of its rows is deleted, even if that row's removal has been undone.
-func (s *session) countAhead(ctx context.Context, rows []row, writes api.Writes) error {
+func (s *session) countAhead(ctx context.Context, rows []row, writes mirror.Writes) error {
 	if e := s.entryOf(writes.Wedding); s.cfg.AutoApprove || e != nil && isPast(e, s.cfg.Now()) {
 		return nil
 	}
-	isRare := func(r api.OutboxRemoval) bool { return r.Action != "clear" } // most inserts have an empty field
+	isRare := func(r mirror.OutboxRemoval) bool { return r.Action != "clear" } // most inserts have an empty field
 	for i, r := range rows {
 		if s.isUncounted(r) && slices.ContainsFunc(writes.List[i].Removals(), isRare) {
 			return s.takeCensus(ctx)
@@ -92,7 +92,7 @@ func (s *session) takeCensus(ctx context.Context) error {
 	err = s.table.scanWrites(ctx, func(r scannedRow) {
 		switch change := *r.Change; {
 		case r.Error != "":
-			ofMany := slices.DeleteFunc(decodeWait(r.Waiting).removals, func(r api.OutboxRemoval) bool { return r.Reason != reasonMany })
+			ofMany := slices.DeleteFunc(decodeWait(r.Waiting).removals, func(r mirror.OutboxRemoval) bool { return r.Reason != reasonMany })
 			next.waiting = append(next.waiting, s.sightings(r.row, netRemovals{removals: ofMany})...)
 		case !r.isFresh():
 		case !isUpcoming(r.Subject):
@@ -145,7 +145,7 @@ func (s *session) upcomingSubjects(ctx context.Context) (weddings int, includes 
 
 // netRemovals is what the rows of a change remove together. A row that is deleted and inserted again is no removal.
 type netRemovals struct {
-	removals                    []api.OutboxRemoval
+	removals                    []mirror.OutboxRemoval
 	deletedItems, insertedItems int
 }
 

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/privacy"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-func (r *Reader) tombstones(ctx context.Context) (actors.Tombstones, error) {
+func (r *Reader) tombstones(ctx context.Context) (privacy.Tombstones, error) {
 	if r.cfg.Erased == nil {
 		return nil, nil
 	}
@@ -19,7 +19,7 @@ func (r *Reader) tombstones(ctx context.Context) (actors.Tombstones, error) {
 }
 
 // isErased reports whether any of some erasures would have removed an event from the log.
-func (r *Reader) isErased(b ingest.Broadcast, erased actors.Tombstones) bool {
+func (r *Reader) isErased(b ingest.Broadcast, erased privacy.Tombstones) bool {
 	if len(erased) == 0 {
 		return false
 	}
@@ -36,7 +36,7 @@ func (r *Reader) isErased(b ingest.Broadcast, erased actors.Tombstones) bool {
 
 // namesErased reports whether an event names an erased wedding. Either of its channel's [event.CoupleSegments] counts, unless the
 // other is the ID of a wedding that the event names or that is stored.
-func (r *Reader) namesErased(ev *event.Event, erased actors.Tombstones) bool {
+func (r *Reader) namesErased(ev *event.Event, erased privacy.Tombstones) bool {
 	gone := func(name event.WeddingName) bool { return !erased.ErasedAt(name).IsZero() }
 	names, found := ev.WeddingNames(nil), false
 	if slices.ContainsFunc(names, gone) {
@@ -54,7 +54,7 @@ func (r *Reader) namesErased(ev *event.Event, erased actors.Tombstones) bool {
 }
 
 // lastErasure returns when the wedding with a key, or the one that a change's rows give that key, was last erased.
-func lastErasure(erased actors.Tombstones, key string, rows []row) time.Time {
+func lastErasure(erased privacy.Tombstones, key string, rows []row) time.Time {
 	at := erased.ErasedAt(event.ParseWeddingName(key))
 	for _, r := range rows {
 		if former, ok := r.predecessor(); ok {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // Why a removal waits; see [api.OutboxRemoval].
@@ -23,9 +23,9 @@ type guard struct {
 	kept    map[string]wait // the result, by the ID of the row
 }
 
-func (g *guard) Waiting(write int) []api.OutboxRemoval { return g.rows[write].wait.removals }
+func (g *guard) Waiting(write int) []mirror.OutboxRemoval { return g.rows[write].wait.removals }
 
-func (g *guard) Keep(write int, removal api.OutboxRemoval) {
+func (g *guard) Keep(write int, removal mirror.OutboxRemoval) {
 	id := g.rows[write].ID
 	w := g.kept[id]
 	w.removals = append(w.removals, removal)
@@ -40,7 +40,7 @@ func (g *guard) Hold(write int) {
 }
 
 // Review keeps a removal waiting until it is approved. If it were judged again, the last rows of a slow reload would no longer be many.
-func (g *guard) Review(ctx context.Context, reported, unreported []api.OutboxRemoval, over bool) (waiting []api.OutboxRemoval, _ error) {
+func (g *guard) Review(ctx context.Context, reported, unreported []mirror.OutboxRemoval, over bool) (waiting []mirror.OutboxRemoval, _ error) {
 	if g.session.cfg.AutoApprove {
 		return nil, nil
 	}
@@ -56,7 +56,7 @@ func (g *guard) Review(ctx context.Context, reported, unreported []api.OutboxRem
 		}
 		upcoming = booked
 	}
-	var fresh []api.OutboxRemoval
+	var fresh []mirror.OutboxRemoval
 	for i, r := range all {
 		isReported := i < len(reported)
 		reason, approved := g.earlierDecision(r)
@@ -83,7 +83,7 @@ func (g *guard) Review(ctx context.Context, reported, unreported []api.OutboxRem
 }
 
 // earlierDecision returns why a removal has waited so far, or "".
-func (g *guard) earlierDecision(removal api.OutboxRemoval) (reason string, approved bool) {
+func (g *guard) earlierDecision(removal mirror.OutboxRemoval) (reason string, approved bool) {
 	for _, r := range g.rows {
 		if at := slices.IndexFunc(r.wait.removals, removal.Same); at >= 0 {
 			reason = r.wait.removals[at].Reason
@@ -93,7 +93,7 @@ func (g *guard) earlierDecision(removal api.OutboxRemoval) (reason string, appro
 	return reason, approved
 }
 
-func withReason(reason string, removals ...api.OutboxRemoval) (all []api.OutboxRemoval) {
+func withReason(reason string, removals ...mirror.OutboxRemoval) (all []mirror.OutboxRemoval) {
 	for _, r := range removals {
 		r.Reason = reason
 		all = append(all, r)

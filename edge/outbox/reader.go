@@ -13,14 +13,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
+	"github.com/wedsync/wedsync/actors/keeper/privacy"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/upgrade"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // Log reads the stored events. [*journal.Journal] implements it.
@@ -42,15 +42,15 @@ type Config struct {
 	Database *pgx.ConnConfig // from [ParseDSN]; only Run needs it
 	Log      Log
 	Ingest   *ingest.Ingest
-	Mirror   func(context.Context, api.Writes) (refusals []error, err error) // see [api.API.Mirror]
+	Mirror   func(context.Context, mirror.Writes) (refusals []error, err error) // see [api.API.Mirror]
 	Receipts Receipts
 	Weddings Weddings
-	Now      func() time.Time                                 // decides which weddings are past
-	ClassOf  func(...*event.Event) priority.Class             // optional; without it, all rows keep their order
-	Erased   func(context.Context) (actors.Tombstones, error) // optional
-	HasRoom  func(context.Context) bool                       // optional; without it, writes that lacked room stay set aside
-	Upgrade  *upgrade.Gate                                    // optional
-	Metrics  prometheus.Registerer                            // optional
+	Now      func() time.Time                                  // decides which weddings are past
+	ClassOf  func(...*event.Event) priority.Class              // optional; without it, all rows keep their order
+	Erased   func(context.Context) (privacy.Tombstones, error) // optional
+	HasRoom  func(context.Context) bool                        // optional; without it, writes that lacked room stay set aside
+	Upgrade  *upgrade.Gate                                     // optional
+	Metrics  prometheus.Registerer                             // optional
 	Logger   zerolog.Logger
 
 	// Subjects returns the subjects that exist in wedsync and have been reconciled, sorted.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 const (
@@ -92,8 +92,8 @@ type write struct {
 	HeldAt    *uint64                    `json:"heldAt"`
 }
 
-func (w write) forAPI() api.Write {
-	return api.Write{Operation: w.Operation, ID: string(w.ID), Fields: w.Fields, Unchanged: w.Unchanged}
+func (w write) forAPI() mirror.Write {
+	return mirror.Write{Operation: w.Operation, ID: string(w.ID), Fields: w.Fields, Unchanged: w.Unchanged}
 }
 
 func (r row) write() (w write, _ error) {

@@ -12,7 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // successorPrefix and a key are the reason of the rows that are held because the wedding with that key has only got a new one. They are
@@ -23,7 +24,7 @@ const successorPrefix = "it waits with the removal of the wedding that it replac
 func (r row) predecessor() (key string, ok bool) { return strings.CutPrefix(r.Error, successorPrefix) }
 
 // mirror carries out some writes, unless they must wait for the removal of the wedding that they replace.
-func (s *session) mirror(ctx context.Context, writes api.Writes) (refusals []error, _ error) {
+func (s *session) mirror(ctx context.Context, writes mirror.Writes) (refusals []error, _ error) {
 	former, err := s.findPredecessor(ctx, writes)
 	if err != nil {
 		return nil, err
@@ -40,15 +41,15 @@ func (s *session) mirror(ctx context.Context, writes api.Writes) (refusals []err
 
 // findPredecessor returns the key of a wedding whose removal waits, if some writes create one with its couple and start. Otherwise it
 // returns "".
-func (s *session) findPredecessor(ctx context.Context, writes api.Writes) (string, error) {
-	if writes.NoHold && !slices.ContainsFunc(writes.List, func(w api.Write) bool { return w.Held }) {
+func (s *session) findPredecessor(ctx context.Context, writes mirror.Writes) (string, error) {
+	if writes.NoHold && !slices.ContainsFunc(writes.List, func(w mirror.Write) bool { return w.Held }) {
 		return "", nil
 	}
 	var couple, start string
 	for _, w := range writes.List {
 		if w.Operation == "set_wedding" { // a field that is missing or no text keeps the earlier value
-			_ = json.Unmarshal(w.Fields[wedding.FactCouple], &couple)
-			_ = json.Unmarshal(w.Fields[wedding.FactStart], &start)
+			_ = json.Unmarshal(w.Fields[facts.Couple], &couple)
+			_ = json.Unmarshal(w.Fields[facts.Start], &start)
 		}
 	}
 	if couple == "" || writes.Reading.Tables == "" || s.entryOf(writes.Wedding) != nil {

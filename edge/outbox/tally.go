@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // Removals of one category are many if they concern this number of upcoming weddings, or of their suppliers' contacts.
@@ -31,7 +31,7 @@ type sighting struct {
 }
 
 // categoryOf returns what the removals of one accident have in common. Lost bookings thus do not delay a real cancellation.
-func categoryOf(r api.OutboxRemoval) string { return r.Action + " " + r.Kind + " " + r.Field }
+func categoryOf(r mirror.OutboxRemoval) string { return r.Action + " " + r.Kind + " " + r.Field }
 
 func (s sighting) isNear(other sighting) bool {
 	return (time.Duration(s.At-other.At) * time.Microsecond).Abs() <= manyWindow

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -28,13 +28,13 @@ const (
 
 // wait is what a row keeps until an approval. It is zero for other rows.
 type wait struct {
-	removals []api.OutboxRemoval
+	removals []mirror.OutboxRemoval
 	held     bool // none of the row's own write has taken effect
 }
 
 // storedRemoval is an entry of a row's list. The list of a row that is only held is empty.
 type storedRemoval struct {
-	api.OutboxRemoval
+	mirror.OutboxRemoval
 	Held bool `json:"held,omitempty"`
 }
 
@@ -145,8 +145,8 @@ func (t *table) approveAll(ctx context.Context) error {
 }
 
 // Waiting returns the rows after a number whose removals wait for approval. It works on any node that has the database's address.
-func (r *Reader) Waiting(ctx context.Context, after int64, limit int) ([]api.OutboxWait, error) {
-	scan := func(row pgx.CollectableRow) (wait api.OutboxWait, _ error) {
+func (r *Reader) Waiting(ctx context.Context, after int64, limit int) ([]mirror.OutboxWait, error) {
+	scan := func(row pgx.CollectableRow) (wait mirror.OutboxWait, _ error) {
 		var removals string
 		err := row.Scan(&wait.ID, &wait.Seq, &wait.Since, &wait.Wedding, &removals)
 		wait.Removals = decodeWait(removals).removals

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/upgrade"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // Receipts remembers for a while which changes have taken effect. [*journal.Bucket] implements it.
@@ -197,7 +197,7 @@ func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[s
 		return nil, err
 	}
 	refusals = map[string]error{}
-	writes := api.Writes{Quiet: c.quiet(), OneOfMany: c.oneOfMany, Interrupted: c.interrupted(), Tombstones: erased}
+	writes := mirror.Writes{Quiet: c.quiet(), OneOfMany: c.oneOfMany, Interrupted: c.interrupted(), Tombstones: erased}
 	writes.NoHold = s.cfg.Upgrade.Require(ctx, upgrade.AfterA8549827, "holding a write") != nil
 	reading := &writes.Reading
 	reading.Subject, reading.Tables, reading.Outdated, reading.At = c.subject, c.tables, c.outdated, time.Now()

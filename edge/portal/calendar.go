@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -27,7 +27,7 @@ func (p *Portal) showCalendar(v *visit) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := p.cfg.Calendars.weddingsOf(v.Context(), c, (*actors.Weddings).ReadIntact, nil)
+	all, err := p.cfg.Calendars.weddingsOf(v.Context(), c, (*weddings.Client).ReadIntact, nil)
 	if err != nil {
 		return nil, err
 	}

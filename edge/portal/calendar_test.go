@@ -13,7 +13,7 @@ import (
 	ics "github.com/arran4/golang-ical"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -98,14 +98,14 @@ func TestCalendarFeedTracksWeddingChanges(t *testing.T) {
 }
 
 // state publishes an event as an owner, or as the product if author is nil. It waits until the event has been routed.
-func (n *node) state(t *testing.T, author wedding.Owner, channel, kind, payload string) {
+func (n *node) state(t *testing.T, author facts.Owner, channel, kind, payload string) {
 	t.Helper()
 	n.stateAt(t, time.Now(), author, channel, kind, payload)
 }
 
-func (n *node) stateAt(t *testing.T, at time.Time, author wedding.Owner, channel, kind, payload string) {
+func (n *node) stateAt(t *testing.T, at time.Time, author facts.Owner, channel, kind, payload string) {
 	t.Helper()
-	publish := func(channel, kind, payload string, author wedding.Owner) {
+	publish := func(channel, kind, payload string, author facts.Owner) {
 		_, err := n.journal.Append(t.Context(), &event.Event{
 			V: event.Version, ID: fmt.Sprint("e", n.events.Add(1)), Type: kind, Channel: channel, Payload: json.RawMessage(payload),
 			Source: "api", Author: author, OccurredAt: at, AcceptedAt: time.Now(),
@@ -114,10 +114,10 @@ func (n *node) stateAt(t *testing.T, at time.Time, author wedding.Owner, channel
 	}
 	publish(channel, kind, payload, author)
 	// A channel's events are routed in order. Only the marker's own author can see it.
-	marker, owner := fmt.Sprint("marker", n.events.Add(1)), wedding.Owner{"markerId": "1"}
+	marker, owner := fmt.Sprint("marker", n.events.Add(1)), facts.Owner{"markerId": "1"}
 	publish(channel, cmp.Or(n.marker, "timeline.updated"), `{"weddingId":"`+marker+`","guestCount":1}`, owner)
 	testkit.Eventually(t, "the event to be routed", func() (error, bool) {
-		_, err := n.engine.Weddings().Get(t.Context(), wedding.PrivateID(marker, owner))
+		_, err := n.engine.Weddings().Get(t.Context(), facts.PrivateID(marker, owner))
 		return err, err == nil
 	})
 }
@@ -174,7 +174,7 @@ func TestCalendarShowsStrangerOnlyWhatSheStated(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	const hers = "supplier:dashboard:33"
-	owner := wedding.Owner{"supplierId": "33"}
+	owner := facts.Owner{"supplierId": "33"}
 	n.state(t, nil, "couple:updates:k8", "timeline.updated", `{"coupleId":"k8","coupleName":"Secret","venue":"Hidden","ceremonyTime":"2027-05-08T14:00:00Z"}`)
 	n.state(t, nil, "supplier:dashboard:34", "timeline.updated", `{"coupleId":"k8"}`)
 	n.state(t, owner, hers, "timeline.updated", `{"coupleId":"k8","coupleName":"Guess","weddingDate":"2027-01-09"}`)

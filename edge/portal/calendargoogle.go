@@ -15,9 +15,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/gcal"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
@@ -54,7 +55,7 @@ func (c googleCard) stopped() bool {
 }
 
 func (v *visit) googleCard() (card googleCard, err error) {
-	if v.portal.cfg.Google.ID == "" || len(v.invited.Owner) == 0 || wedding.Owner(v.invited.Owner).Couple() != "" {
+	if v.portal.cfg.Google.ID == "" || len(v.invited.Owner) == 0 || facts.Owner(v.invited.Owner).Couple() != "" {
 		return card, nil
 	}
 	plain := v.now().Add(detachedFor).UTC().Format(time.RFC3339) + " " + sessionOf(v.Request)
@@ -62,7 +63,7 @@ func (v *visit) googleCard() (card googleCard, err error) {
 	card.link = v.consent(base64.RawURLEncoding.EncodeToString(state)).URL()
 	all, err := v.systems()
 	for i, in := range all {
-		if in.Vendor == adapter.GoogleCalendar && maps.Equal(in.Owner, v.invited.Owner) && api.SettingTexts(in.Settings)["client_id"] == "" {
+		if in.Vendor == gcal.Vendor && maps.Equal(in.Owner, v.invited.Owner) && api.SettingTexts(in.Settings)["client_id"] == "" {
 			card.system = &all[i]
 		}
 	}
@@ -89,8 +90,8 @@ func (p *Portal) stateCipher() cipher.AEAD {
 	return aead
 }
 
-func (v *visit) consent(state string) adapter.GoogleConsent {
-	return adapter.GoogleConsent{
+func (v *visit) consent(state string) gcal.Consent {
+	return gcal.Consent{
 		Client: v.portal.cfg.Google, Redirect: v.baseURL() + googlePath, State: state,
 		Verifier: base64.RawURLEncoding.EncodeToString(v.portal.derive("verifier " + state)),
 	}
@@ -116,10 +117,10 @@ func (p *Portal) returnFromGoogle(w http.ResponseWriter, r *http.Request) {
 				result = ""
 			case atLimit(err) && !detached:
 				return nil, err
-			case errors.Is(err, adapter.ErrGoogleAccountBlocked):
+			case errors.Is(err, gcal.ErrAccountBlocked):
 				result = googleBlocked
 			default:
-				p.cfg.Logger.Warn().Err(err).Str("owner", wedding.Owner(v.invited.Owner).String()).Msg("cannot connect a Google calendar")
+				p.cfg.Logger.Warn().Err(err).Str("owner", facts.Owner(v.invited.Owner).String()).Msg("cannot connect a Google calendar")
 			}
 		}
 		if !detached {
@@ -163,7 +164,7 @@ func (v *visit) connectGoogle() error {
 	var made api.Integration
 	if err == nil {
 		settings, _ := json.Marshal(map[string]string{"calendar_id": grant.CalendarID, "language": string(v.lang)}) // strings always encode
-		made, err = v.Create(ctx, api.Integration{Vendor: adapter.GoogleCalendar, Settings: settings})
+		made, err = v.Create(ctx, api.Integration{Vendor: gcal.Vendor, Settings: settings})
 	}
 	if err == nil {
 		err = v.SetSecrets(ctx, made.ID, secrets)
@@ -181,8 +182,8 @@ func (v *visit) connectGoogle() error {
 }
 
 // calendarPreferences selects the events that can change an entry.
-func calendarPreferences() preferences {
-	return preferences{Types: []string{
+func calendarPreferences() contacts.Preferences {
+	return contacts.Preferences{Types: []string{
 		event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeWeddingCancelled, event.TypeEventDetails,
 		event.TypeBookingConfirmed, event.TypeBookingUpdated, event.TypeBookingCancelled,
 	}}

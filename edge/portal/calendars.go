@@ -17,10 +17,10 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/semaphore"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
@@ -32,18 +32,14 @@ type CalendarConfig struct {
 	Bucket CalendarBucket // the event log's "config" bucket
 	Codes  CalendarBucket // the bucket in Config.Codes; if nil, an erasure does not search it
 	// Weddings is what the calendars list. If it is nil, [New] sets it to the weddings of the API's engine.
-	Weddings *actors.Weddings
+	Weddings *weddings.Client
 	// AwaitReplay returns once the retained events are in the weddings, or ctx is done. Until then, the entries that
 	// earlier releases stored appear only in their own calendars. It may be nil.
 	AwaitReplay func(ctx context.Context)
-	// History is ignored.
-	//
-	// Deprecated: Calendars read Weddings.
-	History History
-	Owners  Owners // if nil, an erasure finds only the channels that contain the subject's ID
-	Logger  zerolog.Logger
-	Jobs    *job.Supervisor  // optional; supervises the import
-	Now     func() time.Time // default time.Now
+	Owners      Owners // if nil, an erasure finds only the channels that contain the subject's ID
+	Logger      zerolog.Logger
+	Jobs        *job.Supervisor  // optional; supervises the import
+	Now         func() time.Time // default time.Now
 }
 
 // CalendarBucket stores calendars. [journal.Bucket] implements it.
@@ -70,7 +66,7 @@ var (
 // weddings. It is safe for concurrent use.
 type Calendars struct {
 	cfg       CalendarConfig
-	weddings  atomic.Pointer[actors.Weddings]
+	weddings  atomic.Pointer[weddings.Client]
 	replayed  atomic.Bool         // AwaitReplay has returned
 	importing *semaphore.Weighted // held during an import, so that it does not undo an erasure
 	life      context.Context     // of the import, which can start after OpenCalendars has returned
@@ -82,11 +78,11 @@ const calendarPrefix = "portal-calendar."
 
 // calendar is the stored form of an owner's calendar.
 type calendar struct {
-	V        int           `json:"v"`
-	Owner    wedding.Owner `json:"owner"`
-	Secret   string        `json:"secret"` // part of the feed URL; stored in clear, like the weddings it protects
-	Name     string        `json:"name"`   // the name of the planner's product
-	Language string        `json:"language"`
+	V        int         `json:"v"`
+	Owner    facts.Owner `json:"owner"`
+	Secret   string      `json:"secret"` // part of the feed URL; stored in clear, like the weddings it protects
+	Name     string      `json:"name"`   // the name of the planner's product
+	Language string      `json:"language"`
 	// ChargedTo is the tenant whose link last opened the calendar, if she has added variables to the owner.
 	ChargedTo string `json:"chargedTo,omitempty"`
 	// Read has the owner's channel patterns as its keys. The values are the log positions of earlier releases.
@@ -102,7 +98,7 @@ type calendar struct {
 }
 
 // principal returns the owner whose weddings the calendar shows.
-func (c *calendar) principal() wedding.Owner { return event.Principal(c.Owner, c.ChargedTo) }
+func (c *calendar) principal() facts.Owner { return event.Principal(c.Owner, c.ChargedTo) }
 
 // chargeTo notes the tenant whose link has opened the calendar, and reports whether that changes it. Two tenants can arrive
 // at the same owner by adding each other's variables, so the URL that the other one knows is revoked.

@@ -12,9 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -40,15 +41,15 @@ const (
 // pendingContact is an address that awaits confirmation, with the preferences chosen for it. An owner has at most
 // one.
 type pendingContact struct {
-	V     int               `json:"v"`
-	Owner map[string]string `json:"owner,omitempty"`
-	Told  api.Told          `json:"told"`
-	Wish  preferences       `json:"wish"`
-	Code  string            `json:"code,omitempty"`  // empty if no code is valid
-	Spent string            `json:"spent,omitempty"` // the code that was already accepted
-	Tries int               `json:"tries,omitempty"`
-	Until time.Time         `json:"until"`
-	Sent  []time.Time       `json:"sent"` // when codes were sent in the last hour
+	V     int                  `json:"v"`
+	Owner map[string]string    `json:"owner,omitempty"`
+	Told  api.Told             `json:"told"`
+	Wish  contacts.Preferences `json:"wish"`
+	Code  string               `json:"code,omitempty"`  // empty if no code is valid
+	Spent string               `json:"spent,omitempty"` // the code that was already accepted
+	Tries int                  `json:"tries,omitempty"`
+	Until time.Time            `json:"until"`
+	Sent  []time.Time          `json:"sent"` // when codes were sent in the last hour
 
 	revision uint64 // 0 if not stored yet
 }
@@ -79,7 +80,7 @@ func (p *Portal) savePending(v *visit, one *pendingContact) (err error) {
 
 // sendCode sends a confirmation code to the address in the form. It returns an error message for the guest, or ""
 // on success.
-func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
+func (p *Portal) sendCode(v *visit, a contacts.Account, form *contactForm) string {
 	tryAgain := v.say("Please try again in a moment. Nothing has been lost.")
 	one, err := p.pendingOf(v)
 	if err != nil {
@@ -107,7 +108,7 @@ func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
 		one.Sent = one.Sent[:len(one.Sent)-1]
 		_ = p.savePending(v, &one) // on error, the typo counts toward the limit
 		return v.say("Please enter one valid email address or phone number. Phone numbers must start with the country code, such as +44.")
-	case err != nil || attempt.Verdict != adapter.KindDelivered.String():
+	case err != nil || attempt.Verdict != contract.KindDelivered.String():
 		return v.say("We could not send the code. Please check the address or number, which must start with the country code, such as +44. You can also choose another contact method.")
 	}
 	one.Told, one.Wish, one.Code, one.Until = to, form.preferences, code, now.Add(codeFor)
@@ -176,7 +177,7 @@ func (p *Portal) repeatConfirmation(v *visit, one *pendingContact) (http.Handler
 }
 
 // isFor reports whether a stored contact has the pending address.
-func (one *pendingContact) isFor(c contact) bool {
+func (one *pendingContact) isFor(c contacts.Subscription) bool {
 	return c.Account == one.Told.Account && address.Same(c.Address, one.Told.Address)
 }
 

@@ -9,8 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/window"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -30,10 +32,10 @@ type link struct {
 	*http.Request
 	lang
 	token    string
-	weddings *actors.Weddings
+	weddings *weddings.Client
 	wedding  *wedding.Wedding
 	person   string
-	methods  []wedding.Method // that reach the person
+	methods  []tracking.Method // that reach the person
 	page     api.PortalPage
 }
 
@@ -65,7 +67,7 @@ func linkPolicy(logo string) string {
 // open reads the wedding of the token.
 func (l *link) open() (err error) {
 	if l.weddings == nil {
-		return wedding.ErrNotFound
+		return facts.ErrNotFound
 	}
 	l.wedding, l.person, _, err = l.weddings.Open(l.Context(), l.token)
 	return err
@@ -85,9 +87,9 @@ func (p *Portal) dress(w http.ResponseWriter, l *link) {
 }
 
 // methodsOf returns the personal addresses that reach a person or have done so, the preferred one first.
-func methodsOf(dir wedding.Directory, w *wedding.Wedding, person string) (all []wedding.Method) {
-	add := func(m wedding.Method) {
-		if m.Kind != wedding.KindSystem && !slices.ContainsFunc(all, func(old wedding.Method) bool { return old.Address == m.Address }) {
+func methodsOf(dir wedding.Directory, w *wedding.Wedding, person string) (all []tracking.Method) {
+	add := func(m tracking.Method) {
+		if m.Kind != tracking.KindSystem && !slices.ContainsFunc(all, func(old tracking.Method) bool { return old.Address == m.Address }) {
 			all = append(all, m)
 		}
 	}
@@ -111,7 +113,7 @@ func methodsOf(dir wedding.Directory, w *wedding.Wedding, person string) (all []
 // wedding, which may have changed since.
 func (p *Portal) refuseOrExplain(w http.ResponseWriter, l *link, err error) {
 	var removed bool
-	if l.wedding != nil && errors.Is(err, wedding.ErrNotFound) && !l.expired(p.cfg.Now()) {
+	if l.wedding != nil && errors.Is(err, facts.ErrNotFound) && !l.expired(p.cfg.Now()) {
 		l.person, removed = l.wedding.Former(l.token)
 	}
 	if !removed {
@@ -129,7 +131,7 @@ func (p *Portal) refuseOrExplain(w http.ResponseWriter, l *link, err error) {
 func (p *Portal) refuseLink(w http.ResponseWriter, r *http.Request, err error) {
 	w.Header().Set("Content-Security-Policy", linkPolicy(""))
 	l := langFor(r)
-	if !errors.Is(err, wedding.ErrNotFound) {
+	if !errors.Is(err, facts.ErrNotFound) {
 		w.Header().Set("Retry-After", "60")
 		p.sendLinkNote(w, r, observe(w, logUnavailable(err)), l.say("Something went wrong"), l.say("Please try again in a minute."))
 		return
@@ -149,7 +151,7 @@ func (p *Portal) sendLinkNote(w http.ResponseWriter, r *http.Request, status int
 
 // expired reports whether the wedding was too long ago. A date that looks like a typing error does not end a link.
 func (l *link) expired(now time.Time) bool {
-	unlikely := func(p wedding.Problem) bool { return p.Kind == wedding.ProblemDate }
+	unlikely := func(p facts.Problem) bool { return p.Kind == facts.ProblemDate }
 	return l.wedding.Over(now.Add(-linkKeptFor)) && !slices.ContainsFunc(l.wedding.View(nil).Problems, unlikely)
 }
 
@@ -159,7 +161,7 @@ func (p *Portal) showQuestion(w http.ResponseWriter, l *link) { p.sendQuestion(w
 // explains why the given reply was not saved.
 func (p *Portal) sendQuestion(w http.ResponseWriter, l *link, given reply, refused error) {
 	if l.expired(p.cfg.Now()) {
-		p.refuseLink(w, l.Request, wedding.ErrNotFound)
+		p.refuseLink(w, l.Request, facts.ErrNotFound)
 		return
 	}
 	q, status := p.newQuestion(l.lang, l.wedding, l.person), http.StatusOK
@@ -190,7 +192,7 @@ func (p *Portal) answerLink(w http.ResponseWriter, l *link) {
 		http.Redirect(w, l.Request, linkPath+l.token, http.StatusSeeOther)
 		return
 	}
-	if errors.Is(refused, wedding.ErrChanged) || errors.Is(refused, wedding.ErrNotFound) {
+	if errors.Is(refused, facts.ErrChanged) || errors.Is(refused, facts.ErrNotFound) {
 		if err := l.open(); err != nil {
 			p.refuseOrExplain(w, l, err)
 			return

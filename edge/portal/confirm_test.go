@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -80,7 +82,7 @@ func (s *scene) page(supplier string) string {
 	return "/c/" + s.record(s.t, "c1").Token("supplierId="+supplier)
 }
 
-func (s *scene) row(supplier string) wedding.Row {
+func (s *scene) row(supplier string) messaging.Row {
 	s.t.Helper()
 	for _, row := range s.engine.Weddings().Rows(s.record(s.t, "c1")) {
 		if row.Person == "supplierId="+supplier {
@@ -88,7 +90,7 @@ func (s *scene) row(supplier string) wedding.Row {
 		}
 	}
 	s.t.Fatalf("%s has no row", supplier)
-	return wedding.Row{}
+	return messaging.Row{}
 }
 
 var versionField = regexp.MustCompile(`name="version" value="(\d+)"`)
@@ -138,13 +140,13 @@ func TestOnlyAButtonConfirms(t *testing.T) {
 	}
 
 	b.post(link, page.press(t, "confirm", "")).shows(t, "you have confirmed", "Change your answer")
-	if row := s.row("flora"); row.State != wedding.StateConfirmed || row.Answer.Via != "link" {
+	if row := s.row("flora"); row.State != tracking.StateConfirmed || row.Answer.Via != "link" {
 		t.Errorf("after Got it: %+v", row)
 	}
 	declined := b.post(link, page.press(t, "decline", "</textarea><b>Minibus</b>\r\nbroke\x00"))
 	declined.shows(t, "you can’t make it", "&lt;/textarea&gt;&lt;b&gt;Minibus")
 	declined.hides(t, "<b>")
-	if row := s.row("flora"); row.State != wedding.Declined || row.Answer.Comment != "</textarea><b>Minibus</b>\nbroke" {
+	if row := s.row("flora"); row.State != tracking.Declined || row.Answer.Comment != "</textarea><b>Minibus</b>\nbroke" {
 		t.Errorf("after declining: %+v", row.Answer)
 	}
 	other := b.get(s.page("dj") + ".")
@@ -163,12 +165,12 @@ func TestAStalePageAsksAgain(t *testing.T) {
 	if row := s.row("flora"); row.Answer != nil {
 		t.Fatalf("a stale value was confirmed: %+v", row)
 	}
-	for _, length := range []int{wedding.MaxCommentChars + 1, 20_000} {
+	for _, length := range []int{answers.MaxCommentChars + 1, 20_000} {
 		b.post(link, again.press(t, "confirm", strings.Repeat("é", length))).refused(t, http.StatusUnprocessableEntity, "shorten your comment to 1000")
 	}
-	b.post(link, again.press(t, "confirm", strings.Repeat("é", wedding.MaxCommentChars))).shows(t, "you have confirmed")
+	b.post(link, again.press(t, "confirm", strings.Repeat("é", answers.MaxCommentChars))).shows(t, "you have confirmed")
 
-	must(t, s.engine.Weddings().Answer(t.Context(), "c1", "supplierId=flora", s.record(t, "c1").Version, wedding.Answer{Via: "phone", Comment: "Sounded tired", By: "Petra"}))
+	must(t, s.engine.Weddings().Answer(t.Context(), "c1", "supplierId=flora", s.record(t, "c1").Version, answers.Answer{Via: "phone", Comment: "Sounded tired", By: "Petra"}))
 	b.get(link).hides(t, "Sounded tired", "Petra")
 
 	before := s.day

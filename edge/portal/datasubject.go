@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // search is one search for a couple's or a person's data.
@@ -107,7 +107,7 @@ func (c *Calendars) findCodes(ctx context.Context, s *search) error {
 	}
 	// Earlier releases stored no owner with a code, so only its key identifies a couple.
 	var ids []string
-	for _, owner := range []wedding.Owner{{"coupleId": s.who.Name}, {"weddingId": s.who.Name}} {
+	for _, owner := range []facts.Owner{{"coupleId": s.who.Name}, {"weddingId": s.who.Name}} {
 		if owner.Mentions(s.who) {
 			ids = append(ids, ownerID(owner))
 		}

@@ -9,7 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wording"
+	"github.com/wedsync/wedsync/edge/internal/agenda"
 )
 
 // line is a fact or a change of a fact, in words.
@@ -85,7 +87,7 @@ func (d describer) dateAndClock(m event.Moment) string {
 // during returns the time of day if m is on the wedding's day or in the night after it, and otherwise the date too.
 func (d describer) during(m event.Moment) string {
 	start := d.read(d.current.Start)
-	if !m.AllDay && (sameDay(m.Time, start.Time) || sameDay(m.Add(-night), start.Time)) {
+	if !m.AllDay && (sameDay(m.Time, start.Time) || sameDay(m.Add(-agenda.Night), start.Time)) {
 		return d.clock(m)
 	}
 	return d.dateAndClock(m)
@@ -110,12 +112,12 @@ func (d describer) day(now time.Time) string {
 // facts returns the known facts, except the couple, the date and the schedule.
 func (d describer) facts() []line {
 	all := []line{
-		{label: d.label(wedding.FactStart), value: d.clock(d.read(d.current.Start))},
-		{label: d.label(wedding.FactEnd), value: d.orOpen(wedding.FactEnd, d.during(d.read(d.current.End)))},
-		{label: d.label(wedding.FactPlace), value: d.orOpen(wedding.FactPlace, d.current.Place)},
+		{label: d.label(facts.Start), value: d.clock(d.read(d.current.Start))},
+		{label: d.label(facts.End), value: d.orOpen(facts.End, d.during(d.read(d.current.End)))},
+		{label: d.label(facts.Place), value: d.orOpen(facts.Place, d.current.Place)},
 	}
 	for _, f := range wording.Facts() {
-		listed := f.Details || f.Name == wedding.FactSetupTime || d.brief.NeedsOnPage(f.Name)
+		listed := f.Details || f.Name == facts.SetupTime || d.brief.NeedsOnPage(f.Name)
 		if listed && !d.limited {
 			all = append(all, line{label: d.label(f.Name), value: d.orOpen(f.Name, d.value(d.brief.Facts[f.Name].Value))})
 		}
@@ -149,13 +151,13 @@ func (d describer) value(text string) string {
 func (d describer) changes(changes []event.FactChange) (all []line) {
 	var moved bool // to another day
 	changes, former := d.withZoneChange(changes)
-	order := []string{wedding.FactStatus, wedding.BookingPrefix}
+	order := []string{facts.Status, facts.BookingPrefix}
 	for _, f := range wording.Facts() {
 		order = append(order, f.Name)
 	}
 	for _, name := range order {
 		for _, c := range changes {
-			otherFact := c.Fact != name && (name != wedding.BookingPrefix || !strings.HasPrefix(c.Fact, name))
+			otherFact := c.Fact != name && (name != facts.BookingPrefix || !strings.HasPrefix(c.Fact, name))
 			if otherFact || implied(c, changes) {
 				continue
 			}
@@ -163,7 +165,7 @@ func (d describer) changes(changes []event.FactChange) (all []line) {
 			if l.value != "" && l.value != l.was && !slices.Contains(all, l) {
 				all = append(all, l)
 			}
-			moved = moved || name == wedding.FactStart && !sameDay(d.read(c.Value).Time, d.read(c.Previous).Time)
+			moved = moved || name == facts.Start && !sameDay(d.read(c.Value).Time, d.read(c.Previous).Time)
 		}
 	}
 	return all
@@ -172,13 +174,13 @@ func (d describer) changes(changes []event.FactChange) (all []line) {
 // withZoneChange returns the former time zone, if it has changed. It then adds the start to the changes, because its
 // local time may be another one.
 func (d describer) withZoneChange(changes []event.FactChange) (_ []event.FactChange, former *time.Location) {
-	zone := changeOf(changes, wedding.FactTimeZone)
+	zone := changeOf(changes, facts.TimeZone)
 	if zone == nil || zone.Previous == "" {
 		return changes, nil
 	}
 	former, _ = time.LoadLocation(zone.Previous) // without it, previous times are shown in the new zone
-	if start := d.current.Start; start != "" && changeOf(changes, wedding.FactStart) == nil {
-		changes = append(slices.Clip(changes), event.FactChange{Fact: wedding.FactStart, Value: start, Previous: start})
+	if start := d.current.Start; start != "" && changeOf(changes, facts.Start) == nil {
+		changes = append(slices.Clip(changes), event.FactChange{Fact: facts.Start, Value: start, Previous: start})
 	}
 	return changes, former
 }
@@ -192,12 +194,12 @@ func changeOf(changes []event.FactChange, name string) *event.FactChange {
 
 // implied reports whether a fact has lost its value only because the venue or the date is gone.
 func implied(c event.FactChange, changes []event.FactChange) bool {
-	switch start := changeOf(changes, wedding.FactStart); {
+	switch start := changeOf(changes, facts.Start); {
 	case c.Value != "":
 		return false
-	case c.Fact == wedding.FactRoom:
-		return changeOf(changes, wedding.FactPlace) != nil
-	case c.Fact == wedding.FactEnd, c.Fact == wedding.FactSetupTime:
+	case c.Fact == facts.Room:
+		return changeOf(changes, facts.Place) != nil
+	case c.Fact == facts.End, c.Fact == facts.SetupTime:
 		return start != nil && start.Value == ""
 	}
 	return false
@@ -207,9 +209,9 @@ func implied(c event.FactChange, changes []event.FactChange) bool {
 func (d describer) change(name string, c event.FactChange, moved bool, former *time.Location) line {
 	value, was := d.read(c.Value), d.read(c.Previous)
 	switch {
-	case c.Value == "" && c.Previous != "" && name == wedding.FactStart:
+	case c.Value == "" && c.Previous != "" && name == facts.Start:
 		return line{d.say("Date"), d.say("to be announced"), d.dateAndClock(was)}
-	case c.Value == "" && c.Previous != "" && name != wedding.FactSchedule:
+	case c.Value == "" && c.Previous != "" && name != facts.Schedule:
 		return line{d.label(name), d.say("to be announced"), d.value(c.Previous)}
 	case was.AllDay || was.IsZero():
 	case former != nil:
@@ -218,33 +220,33 @@ func (d describer) change(name string, c event.FactChange, moved bool, former *t
 		was.Time = was.In(value.Location())
 	}
 	switch name {
-	case wedding.FactStatus:
-		if c.Value == wedding.Cancelled {
+	case facts.Status:
+		if c.Value == facts.Cancelled {
 			return line{label: d.say("Wedding"), value: d.say("Called off")}
-		} else if c.Previous == wedding.Cancelled {
+		} else if c.Previous == facts.Cancelled {
 			return line{label: d.say("Wedding"), value: d.say("Back on")}
 		}
-	case wedding.BookingPrefix:
-		if c.Value == wedding.Cancelled {
+	case facts.BookingPrefix:
+		if c.Value == facts.Cancelled {
 			return line{label: d.say("Your booking"), value: d.say("Cancelled")}
 		}
 		return line{label: d.say("Your booking"), value: d.say("Confirmed")}
-	case wedding.FactStart:
+	case facts.Start:
 		if sameDay(value.Time, was.Time) && !value.AllDay {
-			return line{d.label(wedding.FactStart), d.clock(value), d.clock(was)}
+			return line{d.label(facts.Start), d.clock(value), d.clock(was)}
 		}
 		if !was.IsZero() && d.clock(value) == d.clock(was) {
 			return line{d.say("Date"), d.date(value), d.date(was)}
 		}
 		return line{d.say("Date"), d.dateAndClock(value), d.dateAndClock(was)}
-	case wedding.FactEnd:
+	case facts.End:
 		timed := !value.AllDay && !was.AllDay
 		if timed && (moved || value.Sub(was.Time).Abs() < 24*time.Hour) {
-			return line{d.label(wedding.FactEnd), d.clock(value), d.clock(was)}
+			return line{d.label(facts.End), d.clock(value), d.clock(was)}
 		}
-		return line{d.label(wedding.FactEnd), d.during(value), d.during(was)}
-	case wedding.FactSchedule:
-		return line{label: d.label(wedding.FactSchedule), value: cmp.Or(d.orOpen(name, ""), d.say("Updated"))}
+		return line{d.label(facts.End), d.during(value), d.during(was)}
+	case facts.Schedule:
+		return line{label: d.label(facts.Schedule), value: cmp.Or(d.orOpen(name, ""), d.say("Updated"))}
 	default:
 		return line{d.label(name), d.value(c.Value), d.value(c.Previous)}
 	}

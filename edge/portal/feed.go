@@ -10,14 +10,14 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 )
 
 // feed returns a calendar's iCalendar text, and notes the UIDs and sequence numbers in it.
 func (c *Calendars) feed(ctx context.Context, id string, one *calendar) (string, error) {
-	all, err := c.weddingsOf(ctx, one, (*actors.Weddings).ReadEach, nil) // a calendar app deletes a missing entry
+	all, err := c.weddingsOf(ctx, one, (*weddings.Client).ReadEach, nil) // a calendar app deletes a missing entry
 	if err != nil {
 		return "", err
 	}

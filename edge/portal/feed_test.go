@@ -11,26 +11,27 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // editItems changes a wedding's run sheet as the planner.
-func (n *node) editItems(t *testing.T, id string, items map[string]*wedding.Item) {
+func (n *node) editItems(t *testing.T, id string, items map[string]*runsheet.Item) {
 	t.Helper()
-	weddings := n.engine.Weddings()
-	w, err := weddings.Get(t.Context(), id)
+	stored := n.engine.Weddings()
+	w, err := stored.Get(t.Context(), id)
 	must(t, err)
 	changes, err := w.EditItems(items, nil)
 	must(t, err)
-	draft, err := weddings.Draft(w, actors.WeddingEdit{ID: id, Changes: changes, Prepare: func(channel, kind string, payload json.RawMessage) (*event.Event, error) {
+	draft, err := stored.Draft(w, weddings.Edit{ID: id, Changes: changes, Prepare: func(channel, kind string, payload json.RawMessage) (*event.Event, error) {
 		now := time.Now()
 		return &event.Event{V: event.Version, ID: fmt.Sprint("e", n.events.Add(1)), Channel: channel, Type: kind, Payload: payload, OccurredAt: now, AcceptedAt: now, Source: "api"}, nil
 	}})
 	must(t, err)
-	_, err = weddings.Publish(t.Context(), id, w.Version, draft)
+	_, err = stored.Publish(t.Context(), id, w.Version, draft)
 	must(t, err)
 }
 
@@ -68,7 +69,7 @@ func TestFeedCoversHerOwnHours(t *testing.T) {
 	feed := florist.feed()
 	before := florist.hours(feed, whole)[0]
 
-	n.editItems(t, "k5", map[string]*wedding.Item{
+	n.editItems(t, "k5", map[string]*runsheet.Item{
 		"set-up":   {Title: "Set-up", Time: "09:00", Duration: 120, Note: "North\r\ngate", Participants: []string{"51"}},
 		"registry": {Title: "Bouquet", Time: "10:00", Day: -1, Place: "Town hall", Participants: []string{"51"}},
 	})
@@ -83,13 +84,13 @@ func TestFeedCoversHerOwnHours(t *testing.T) {
 		t.Errorf("a supplier without items has %v", other)
 	}
 
-	n.editItems(t, "k5", map[string]*wedding.Item{"set-up": nil})
+	n.editItems(t, "k5", map[string]*runsheet.Item{"set-up": nil})
 	florist.hours(feed, whole, friday) // the ceremony is still for everybody
-	n.editItems(t, "k5", map[string]*wedding.Item{wedding.Ceremony: {Title: "Ceremony", Participants: []string{"52"}}})
+	n.editItems(t, "k5", map[string]*runsheet.Item{facts.Ceremony: {Title: "Ceremony", Participants: []string{"52"}}})
 	if only := florist.hours(feed, friday)[0]; only.Id() != before.Id() {
 		t.Errorf("her only entry has the UID %s, want %s", only.Id(), before.Id())
 	}
-	n.editItems(t, "k5", map[string]*wedding.Item{"set-up": {Title: "Set-up", Time: "09:00", Duration: 120, Participants: []string{"51"}}})
+	n.editItems(t, "k5", map[string]*runsheet.Item{"set-up": {Title: "Set-up", Time: "09:00", Duration: 120, Participants: []string{"51"}}})
 	n.state(t, nil, hers, "wedding.cancelled", `{"coupleId":"k5"}`)
 	florist.hours(feed, "20270508T070000Z 20270508T090000Z Mill CANCELLED", friday+" CANCELLED")
 }

@@ -6,9 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // weddingUpdates is the history of one wedding.
@@ -59,7 +60,7 @@ func (v *visit) listingsOf(list []update) map[string]listing {
 	for _, u := range list {
 		byID[u.wedding] = listing{}
 	}
-	all, _ := v.listings((*actors.Weddings).ReadIntact, func(e *wedding.Entry) bool { // on error, the list falls back to wedding IDs
+	all, _ := v.listings((*weddings.Client).ReadIntact, func(e *wedding.Entry) bool { // on error, the list falls back to wedding IDs
 		return slices.ContainsFunc(idsOf(e.ID, e.Aliases), func(id string) bool { _, ok := byID[id]; return ok })
 	})
 	for _, l := range all {
@@ -72,16 +73,16 @@ func (v *visit) listingsOf(list []update) map[string]listing {
 
 // changesAt returns what the event that was accepted at a time changed, without other suppliers' bookings and without
 // the facts that it was the first to state.
-func changesAt(w *wedding.Wedding, owner wedding.Owner, accepted int64) (all []event.FactChange) {
-	exact := slices.ContainsFunc(w.History, func(c wedding.Change) bool { return c.Stamp.Accepted == accepted })
+func changesAt(w *wedding.Wedding, owner facts.Owner, accepted int64) (all []event.FactChange) {
+	exact := slices.ContainsFunc(w.History, func(c facts.Change) bool { return c.Stamp.Accepted == accepted })
 	p := w.ParticipantOf(owner)
 	for _, c := range w.History {
 		switch {
 		case exact && c.Stamp.Accepted != accepted, !exact && !repeats(w, c, accepted):
-		case c.Fact == wedding.FactDelay, strings.HasPrefix(c.Fact, wedding.ItemPrefix): // the item may be another supplier's
-			all = append(all, event.FactChange{Fact: wedding.FactSchedule})
+		case c.Fact == facts.Delay, strings.HasPrefix(c.Fact, facts.ItemPrefix): // the item may be another supplier's
+			all = append(all, event.FactChange{Fact: facts.Schedule})
 		case c.Previous == "":
-		case strings.HasPrefix(c.Fact, wedding.BookingPrefix) && (p == nil || !slices.Contains(p.Bookings, c.Fact)):
+		case strings.HasPrefix(c.Fact, facts.BookingPrefix) && (p == nil || !slices.Contains(p.Bookings, c.Fact)):
 		default:
 			all = append(all, c.FactChange)
 		}
@@ -91,12 +92,12 @@ func changesAt(w *wedding.Wedding, owner wedding.Owner, accepted int64) (all []e
 
 // repeats reports whether an event is one of a quick series that stated a change again. A product that publishes to each
 // supplier separately produces such a series, and the wedding remembers only its first and its last event.
-func repeats(w *wedding.Wedding, c wedding.Change, accepted int64) bool {
+func repeats(w *wedding.Wedding, c facts.Change, accepted int64) bool {
 	if w.Facts[c.Fact] == nil || accepted < c.Stamp.Accepted || accepted > c.Stamp.Accepted+time.Minute.Microseconds() {
 		return false
 	}
-	overtaken := slices.ContainsFunc(w.History, func(later wedding.Change) bool {
+	overtaken := slices.ContainsFunc(w.History, func(later facts.Change) bool {
 		return later.Stamp.Accepted > c.Stamp.Accepted && later.Stamp.Accepted <= accepted
 	})
-	return !overtaken && slices.ContainsFunc(w.Facts[c.Fact].Claims, func(last wedding.Claim) bool { return last.Stamp.Accepted >= accepted })
+	return !overtaken && slices.ContainsFunc(w.Facts[c.Fact].Claims, func(last facts.Claim) bool { return last.Stamp.Accepted >= accepted })
 }

@@ -9,9 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -33,7 +34,7 @@ type oldEntry struct {
 const importRetry = 10 * time.Second
 
 // use gives the calendars their weddings, unless they have some, and starts the import.
-func (c *Calendars) use(weddings *actors.Weddings) {
+func (c *Calendars) use(weddings *weddings.Client) {
 	if weddings == nil || !c.weddings.CompareAndSwap(nil, weddings) {
 		return
 	}
@@ -212,7 +213,7 @@ func (c *Calendars) idsOfWedding(ctx context.Context, id string) ([]string, erro
 	}
 	w, err := weddings.Get(ctx, id)
 	switch {
-	case errors.Is(err, wedding.ErrNotFound):
+	case errors.Is(err, facts.ErrNotFound):
 		return nil, nil
 	case err != nil:
 		return nil, err

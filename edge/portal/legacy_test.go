@@ -16,6 +16,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -96,7 +97,7 @@ func TestUpgradeImportsCouplesCalendar(t *testing.T) {
 	if got := fmt.Sprint(v.Couple, v.Start, v.End, v.Place, len(v.Conflicts)); got != "Retained2027-05-01T12:00:00Z2027-05-01T20:00:00ZBarn0" {
 		t.Errorf("the wedding is %+v", v)
 	}
-	if n.record(t, "k2").Admits(wedding.Owner{"coupleId": "k1"}) {
+	if n.record(t, "k2").Admits(facts.Owner{"coupleId": "k1"}) {
 		t.Error("the couple's calendar gave them another wedding")
 	}
 	app := n.browser(t)
@@ -120,7 +121,7 @@ func TestUpgradeImportsCouplesCalendar(t *testing.T) {
 func TestUpgradeKeepsSuppliersEntriesPrivate(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	owner := wedding.Owner{"supplierId": "61"}
+	owner := facts.Owner{"supplierId": "61"}
 	n.state(t, nil, "couple:updates:k1", "timeline.updated", `{"coupleName":"Stated"}`)
 	_, feed := n.oldCalendar(t, "supplierId", "61",
 		oldEntry("k1", "Planted", `,"venue":"Nowhere"`), oldEntry("k2", "Only trace", `,"venue":"Barn"`), oldEntry("k3", "Hers", `,"venue":"Nowhere"`), oldEntry("a<b", "Odd", ""))
@@ -187,7 +188,7 @@ func TestUpgradeKeepsCancellationInItsCalendar(t *testing.T) {
 	_, feed := n.oldCalendar(t, "supplierId", "62", oldEntry("k1", "Ana", `,"cancelled":true`))
 	app := n.browser(t)
 	app.lists(feed, "Cancelled: Ana") // the request imports it
-	if v := n.record(t, "k1").View(nil); v.Status != wedding.Planned || len(v.Problems) != 1 {
+	if v := n.record(t, "k1").View(nil); v.Status != facts.Planned || len(v.Problems) != 1 {
 		t.Errorf("the wedding is %+v", v)
 	}
 	n.state(t, nil, "supplier:dashboard:62", "guest_count.changed", `{"coupleId":"k1","guestCount":40}`)

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -19,12 +20,12 @@ const (
 )
 
 // mailbox returns the working email address of the link's supplier. Its Contact is empty if she has none, or is not a supplier.
-func (l *link) mailbox() wedding.Method {
-	at := slices.IndexFunc(l.methods, func(m wedding.Method) bool {
-		return adapter.ReachByKind(m.Kind).Address == event.AddressEmail && m.Unreachable == ""
+func (l *link) mailbox() tracking.Method {
+	at := slices.IndexFunc(l.methods, func(m tracking.Method) bool {
+		return contract.ReachByKind(m.Kind).Address == event.AddressEmail && m.Unreachable == ""
 	})
 	if at < 0 || len(l.wedding.ParticipantsOf(l.person)) == 0 {
-		return wedding.Method{}
+		return tracking.Method{}
 	}
 	return l.methods[at]
 }
@@ -32,7 +33,7 @@ func (l *link) mailbox() wedding.Method {
 func (p *Portal) mailLinks(w http.ResponseWriter, l *link) {
 	to := l.mailbox()
 	if to.Contact == "" || l.expired(p.cfg.Now()) {
-		p.refuseLink(w, l.Request, wedding.ErrNotFound)
+		p.refuseLink(w, l.Request, facts.ErrNotFound)
 		return
 	}
 	status, text := http.StatusOK, l.say("We have sent the links to %s.", mask(to.Contact))
@@ -46,13 +47,13 @@ func (p *Portal) mailLinks(w http.ResponseWriter, l *link) {
 	p.send(w, l.Request, status, linkLayout(p, l.lang, title, l.page, linksPage(l, title, text)))
 }
 
-func (p *Portal) sendLinks(l *link, to wedding.Method) error {
+func (p *Portal) sendLinks(l *link, to tracking.Method) error {
 	supplier := l.wedding.ParticipantsOf(l.person)[0]
 	entries, err := p.cfg.API.WeddingsOf(l.Context(), l.wedding, supplier)
 	if err != nil {
 		return err
 	}
-	records, err := readRecords(l.Context(), l.weddings, (*actors.Weddings).ReadEach, entries)
+	records, err := readRecords(l.Context(), l.weddings, (*weddings.Client).ReadEach, entries)
 	if err != nil {
 		return err
 	}

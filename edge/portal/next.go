@@ -8,8 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -22,7 +24,7 @@ type next struct {
 	open     int // how many of them await an answer
 	more     bool
 	troubles []trouble
-	contacts []contact // those that are unreachable
+	contacts []contacts.Subscription // those that are unreachable
 }
 
 func (p *Portal) showNext(v *visit) (http.Handler, error) {
@@ -38,7 +40,7 @@ func (p *Portal) showNext(v *visit) (http.Handler, error) {
 
 func (v *visit) next() (*next, error) {
 	since := v.now().AddDate(0, 0, -7).Format(time.DateOnly) // a wedding can last several days
-	listed, err := v.listings((*actors.Weddings).ReadIntact, func(e *wedding.Entry) bool { return e.Day() == "" || e.Day() >= since })
+	listed, err := v.listings((*weddings.Client).ReadIntact, func(e *wedding.Entry) bool { return e.Day() == "" || e.Day() >= since })
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +67,7 @@ func (v *visit) next() (*next, error) {
 	}
 	n.troubles = v.troubles(systems)
 	n.contacts, err = v.contacts()
-	n.contacts = slices.DeleteFunc(n.contacts, func(c contact) bool { return c.Mark == "" })
+	n.contacts = slices.DeleteFunc(n.contacts, func(c contacts.Subscription) bool { return c.Mark == "" })
 	return n, err
 }
 
@@ -94,7 +96,7 @@ func (v *visit) question(l *listing) *question {
 }
 
 // personsOf returns the keys of the people for whom an owner answers. A couple has one for each of its addresses.
-func personsOf(w *wedding.Wedding, owner wedding.Owner) (keys []string) {
+func personsOf(w *wedding.Wedding, owner facts.Owner) (keys []string) {
 	if w.Private != nil || len(owner) == 0 || !w.Admits(owner) {
 		return nil
 	}
@@ -115,7 +117,7 @@ func (p *Portal) answer(v *visit) (http.Handler, error) {
 		return v.show(status, v.say("Your next weddings"), home, note(v.say("Your next weddings"), v.previewNote())), nil
 	}
 	id := v.PathValue("id")
-	listed, err := v.listings((*actors.Weddings).ReadEach, func(e *wedding.Entry) bool { return e.ID == id || slices.Contains(e.Aliases, id) })
+	listed, err := v.listings((*weddings.Client).ReadEach, func(e *wedding.Entry) bool { return e.ID == id || slices.Contains(e.Aliases, id) })
 	if err == nil && (len(listed) == 0 || len(personsOf(listed[0].record, v.invited.Principal())) == 0) {
 		err = problem.New(problem.NotFound, "there is no wedding %.80q", id)
 	}
@@ -132,7 +134,7 @@ func (p *Portal) answer(v *visit) (http.Handler, error) {
 	if refused == nil {
 		return seeOther(home + "#" + hashOf(listed[0].ids[0])), nil
 	}
-	if errors.Is(refused, wedding.ErrChanged) {
+	if errors.Is(refused, facts.ErrChanged) {
 		if listed[0].record, err = p.cfg.Calendars.weddings.Load().Get(v.Context(), record.ID); err != nil {
 			return nil, err
 		}

@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -35,7 +36,7 @@ func TestThePortalOpensOnTheNextWeddings(t *testing.T) {
 	again := dj.post(path, old)
 	again.refused(t, http.StatusConflict, "Something changed", "16:00")
 	dj.post(path, again.press(t, "decline", "Double booked")).shows(t, "you can’t make it", "Double booked")
-	if row := s.row("dj"); row.State != wedding.Declined || row.Answer.Via != "portal" {
+	if row := s.row("dj"); row.State != tracking.Declined || row.Answer.Via != "portal" {
 		t.Errorf("after declining: %+v", row)
 	}
 	for _, other := range []*browser{flora, s.coupleVisitor(t, "c1")} {
@@ -66,10 +67,10 @@ func TestHistorySaysWhatChanged(t *testing.T) {
 	s.awaitHeld("dj", 3)
 	s.state(t, nil, "supplier:dashboard:dj", "wedding.cancelled", `{"coupleId":"c1"}`)
 	s.connect(t, "crm", "dj")
-	facts := s.record(t, "c1").Facts
+	known := s.record(t, "c1").Facts
 	skipped := analytics.DeliveryRow{
 		ID: "d1", Outcome: event.Skipped, Reason: event.ReasonUnsupported, EventID: "x", EventType: "wedding.cancelled", Integration: "crm", WeddingID: "c1",
-		AcceptedAt: time.UnixMicro(facts[wedding.FactStatus].Current().Stamp.Accepted),
+		AcceptedAt: time.UnixMicro(known[facts.Status].Current().Stamp.Accepted),
 	}
 	mailed, unimportant := skipped, skipped
 	mailed.ID, mailed.Integration, mailed.Outcome, mailed.Reason = "d2", "dj", event.Delivered, ""

@@ -6,17 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 const notifyPath = "/portal/notify"
-
-// preferences says which updates a guest wants, and when.
-type preferences = actors.ContactPreferences
 
 // choices returns the event types that a guest can choose from, with custom types last.
 func (v *visit) choices() []topic {
@@ -37,13 +34,13 @@ func (v *visit) allKinds() (all []string) {
 }
 
 // defaultPreferences returns the initial values of the form.
-func (v *visit) defaultPreferences() preferences {
-	return preferences{Types: v.allKinds(), Urgent: true}
+func (v *visit) defaultPreferences() contacts.Preferences {
+	return contacts.Preferences{Types: v.allKinds(), Urgent: true}
 }
 
 // readPreferences reads the submitted form.
-func readPreferences(r *http.Request) preferences {
-	w := preferences{Urgent: r.PostFormValue("urgent") != "", Zone: strings.TrimSpace(r.PostFormValue("zone"))}
+func readPreferences(r *http.Request) contacts.Preferences {
+	w := contacts.Preferences{Urgent: r.PostFormValue("urgent") != "", Zone: strings.TrimSpace(r.PostFormValue("zone"))}
 	w.Types = r.PostForm["type"] // PostFormValue has parsed the form
 	if r.PostFormValue("quiet") != "" {
 		w.Quiet = &event.QuietHours{From: r.PostFormValue("from"), To: r.PostFormValue("to"), TimeZone: w.Zone}
@@ -54,14 +51,8 @@ func readPreferences(r *http.Request) preferences {
 	return w
 }
 
-// contact is an address at which the guest receives notifications.
-type contact = actors.ContactSubscription
-
-// account is one of the planner's integrations through which notifications can be sent.
-type account = actors.ContactAccount
-
 // contacts returns the guest's addresses.
-func (v *visit) contacts() ([]contact, error) {
+func (v *visit) contacts() ([]contacts.Subscription, error) {
 	all, err := v.Subscriptions(v.Context())
 	for i := range all {
 		if len(all[i].Types) == 0 {
@@ -72,13 +63,13 @@ func (v *visit) contacts() ([]contact, error) {
 }
 
 // withContact passes the guest's contact that the URL names to h.
-func withContact(h func(*visit, contact) (http.Handler, error)) handler {
+func withContact(h func(*visit, contacts.Subscription) (http.Handler, error)) handler {
 	return func(v *visit) (http.Handler, error) {
 		all, err := v.contacts()
 		if err != nil {
 			return nil, err
 		}
-		at := slices.IndexFunc(all, func(c contact) bool { return c.Integration == v.PathValue("id") })
+		at := slices.IndexFunc(all, func(c contacts.Subscription) bool { return c.Integration == v.PathValue("id") })
 		if at < 0 {
 			return nil, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", v.PathValue("id"))
 		}
@@ -89,7 +80,7 @@ func withContact(h func(*visit, contact) (http.Handler, error)) handler {
 // contactForm is a submitted form and its validation error.
 type contactForm struct {
 	account, address string
-	preferences      preferences
+	preferences      contacts.Preferences
 	wrong            string // error message for the guest
 	status           int    // HTTP status of that error; default 422
 }
@@ -116,7 +107,7 @@ func (p *Portal) showContactsWith(v *visit, status int, form contactForm) (http.
 }
 
 // validate returns an error message for the guest, or "" if the preferences are valid.
-func (v *visit) validate(w *preferences) string {
+func (v *visit) validate(w *contacts.Preferences) string {
 	if len(w.Types) == 0 {
 		return v.say("Please choose at least one type of update.")
 	}
@@ -142,13 +133,13 @@ func (p *Portal) resendCode(v *visit) (http.Handler, error) {
 }
 
 // verifyAgain sends a code to a contact that has become unreachable.
-func (p *Portal) verifyAgain(v *visit, one contact) (http.Handler, error) {
+func (p *Portal) verifyAgain(v *visit, one contacts.Subscription) (http.Handler, error) {
 	return p.submitContact(v, contactForm{account: one.Account, address: one.Address, preferences: one.Preferences})
 }
 
 func (p *Portal) submitContact(v *visit, form contactForm) (http.Handler, error) {
 	accounts := v.Accounts(v.page.Accounts...)
-	at := slices.IndexFunc(accounts, func(a account) bool { return a.ID == form.account })
+	at := slices.IndexFunc(accounts, func(a contacts.Account) bool { return a.ID == form.account })
 	if at < 0 {
 		form.wrong = v.say("Please choose how we should contact you.")
 	} else {
@@ -164,7 +155,7 @@ func (p *Portal) submitContact(v *visit, form contactForm) (http.Handler, error)
 }
 
 // changeContact saves new preferences for a contact.
-func (p *Portal) changeContact(v *visit, one contact) (http.Handler, error) {
+func (p *Portal) changeContact(v *visit, one contacts.Subscription) (http.Handler, error) {
 	before := one.Preferences
 	one.Preferences = readPreferences(v.Request)
 	if wrong := v.validate(&one.Preferences); wrong != "" {
@@ -179,12 +170,12 @@ func (p *Portal) changeContact(v *visit, one contact) (http.Handler, error) {
 	return redirect(notifyPath, "saved"), nil
 }
 
-func (p *Portal) showContact(v *visit, one contact) (http.Handler, error) {
+func (p *Portal) showContact(v *visit, one contacts.Subscription) (http.Handler, error) {
 	return v.show(http.StatusOK, v.say("Notifications"), notifyPath, contactPage(v, &one, "")), nil
 }
 
 // applyPreferences sends the guest's channels to an integration with the given preferences.
-func (v *visit) applyPreferences(integration string, w preferences) error {
+func (v *visit) applyPreferences(integration string, w contacts.Preferences) error {
 	patterns := v.invited.Patterns()
 	if err := v.Subscribe(v.Context(), integration, patterns, w); err != nil {
 		return err
@@ -193,7 +184,7 @@ func (v *visit) applyPreferences(integration string, w preferences) error {
 }
 
 // followNewerLink subscribes again if a newer link has changed the guest's channels while the given ones were stored.
-func (v *visit) followNewerLink(integration string, patterns []string, w preferences) error {
+func (v *visit) followNewerLink(integration string, patterns []string, w contacts.Preferences) error {
 	guest := v.Local // it still has access to the withdrawn channels
 	if err := v.loadChannels(); err != nil || slices.Equal(patterns, v.invited.Patterns()) {
 		return err
@@ -203,7 +194,7 @@ func (v *visit) followNewerLink(integration string, patterns []string, w prefere
 
 // mapNewSystem is like applyPreferences for a new integration. If the guest is at a limit, it deletes the
 // integration, which would otherwise look connected but miss updates.
-func (v *visit) mapNewSystem(integration string, w preferences) error {
+func (v *visit) mapNewSystem(integration string, w contacts.Preferences) error {
 	err := v.applyPreferences(integration, w)
 	if atLimit(err) {
 		return cmp.Or(v.Unsubscribe(v.Context(), integration), err)
@@ -212,7 +203,7 @@ func (v *visit) mapNewSystem(integration string, w preferences) error {
 }
 
 // ownContact returns the guest's contact, which is zero if there is none.
-func (v *visit) ownContact() actors.Contact {
+func (v *visit) ownContact() contacts.Contact {
 	own, _ := v.OwnContact(v.Context()) // it needs the same scopes as the rest of the page
 	return own
 }
@@ -223,19 +214,19 @@ func (p *Portal) prefer(v *visit) (http.Handler, error) {
 }
 
 // testContact sends a test message.
-func (p *Portal) testContact(v *visit, one contact) (http.Handler, error) {
+func (p *Portal) testContact(v *visit, one contacts.Subscription) (http.Handler, error) {
 	attempt, err := v.Test(v.Context(), one.Integration)
 	if atLimit(err) {
 		return nil, err
 	}
-	if err != nil || attempt.Verdict != adapter.KindDelivered.String() {
+	if err != nil || attempt.Verdict != contract.KindDelivered.String() {
 		return redirect(notifyPath, "untested"), nil
 	}
 	return redirect(notifyPath, "tested"), nil
 }
 
 // deleteContact stops the notifications to a contact.
-func (p *Portal) deleteContact(v *visit, one contact) (http.Handler, error) {
+func (p *Portal) deleteContact(v *visit, one contacts.Subscription) (http.Handler, error) {
 	return redirect(notifyPath, "removed"), v.Unsubscribe(v.Context(), one.Integration)
 }
 
@@ -251,14 +242,14 @@ func (l lang) whyUnreachable(reason string) string {
 }
 
 // reachOf returns how a vendor reaches people.
-func reachOf(vendor string) adapter.Reach { return vendors.Describe(vendor).Reach }
+func reachOf(vendor string) contract.Reach { return vendors.Describe(vendor).Reach }
 
 // contactName returns the display name of a notification vendor.
 func (l lang) contactName(vendor string) string {
 	return cmp.Or(l.reachName(reachOf(vendor)), vendor)
 }
 
-func (l lang) reachName(reach adapter.Reach) string {
+func (l lang) reachName(reach contract.Reach) string {
 	if reach.Address == event.AddressEmail {
 		return l.say("Email")
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/window"
@@ -29,7 +29,7 @@ type Config struct {
 	Live         LiveTokens // if nil, open call sheets notice changes only once a minute
 	PlannerPhone string     // shown on call sheets, with its country code, such as +49 171 2345678; may be empty
 
-	Google adapter.OAuthClient // if it has an ID, suppliers can connect a Google calendar; it must be the registry's too
+	Google contract.OAuthClient // if it has an ID, suppliers can connect a Google calendar; it must be the registry's too
 }
 
 // Portal serves /portal and the confirmation pages below /c/. It is safe for concurrent use.

@@ -11,9 +11,13 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -30,8 +34,8 @@ type question struct {
 	supplier   bool
 	declinable bool            // the person is not the couple
 	delayed    bool            // the person has answered so often that the planner has not been notified yet
-	answer     *wedding.Answer // nil unless it is about the current facts
-	decline    *wedding.Answer // the person's standing decline; nil if the wedding or the booking is cancelled
+	answer     *answers.Answer // nil unless it is about the current facts
+	decline    *answers.Answer // the person's standing decline; nil if the wedding or the booking is cancelled
 	newDate    bool            // the decline was about another date
 	said       string          // the comment of the answer or of the decline
 	unanswered string          // the person's last question, until the planner has read it
@@ -61,20 +65,20 @@ func (p *Portal) newQuestion(l lang, w *wedding.Wedding, person string) *questio
 	q.date = q.day(now)
 	q.supplier = len(w.ParticipantsOf(person)) > 0
 	switch q.brief.Need {
-	case wedding.NeedCancelled:
+	case brief.NeedCancelled:
 		q.ended = l.say("This wedding has been cancelled.")
-	case wedding.NeedWithdrawn, wedding.NeedRemoved:
+	case brief.NeedWithdrawn, brief.NeedRemoved:
 		q.ended = l.say("Your booking has been cancelled.")
-	case wedding.NeedPostponed:
+	case brief.NeedPostponed:
 		former := q.read(q.current.PostponedFrom)
 		q.postponed = l.say("This wedding was planned for %s, and has been postponed. We will let you know the new date.", q.describer.date(former))
-	case wedding.Needed:
+	case brief.Needed:
 	}
 	if person == "" {
-		q.setSheet(wedding.Question{Sheet: q.brief.Sheet("")})
+		q.setSheet(answers.Question{Sheet: q.brief.Sheet("")})
 		return q
 	}
-	q.declinable = !slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return r.Owner.Couple() != "" && w.PersonKey(r) == person })
+	q.declinable = !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return r.Owner.Couple() != "" && w.PersonKey(r) == person })
 	asked := w.Question(person, now)
 	q.asks, q.answer, q.unanswered = !q.over, asked.Answer, w.LastQuestion(person)
 	q.delayed = q.answer != nil && w.People[person].Unannounced
@@ -85,7 +89,7 @@ func (p *Portal) newQuestion(l lang, w *wedding.Wedding, person string) *questio
 		q.changed = q.changes(asked.Changes)
 	}
 	q.setSheet(asked)
-	if last := cmp.Or(q.answer, q.decline); last != nil && last.Via != wedding.ViaPhone { // the note of a call is the planner's
+	if last := cmp.Or(q.answer, q.decline); last != nil && last.Via != answers.ViaPhone { // the note of a call is the planner's
 		q.said = last.Comment
 	}
 	if q.decline == nil { // the reason for a decline must not go along with its withdrawal
@@ -115,13 +119,13 @@ func (l lang) previewNote() string {
 
 // reply is a submitted answer to the facts of a version.
 type reply struct {
-	wedding.Answer
+	answers.Answer
 	version uint64
 	asks    bool // it is only a question, which is its comment
 }
 
 // save stores a reply.
-func (r *reply) save(ctx context.Context, weddings *actors.Weddings, id, person string) error {
+func (r *reply) save(ctx context.Context, weddings *weddings.Client, id, person string) error {
 	if r.asks {
 		return weddings.Ask(ctx, id, person, r.Answer)
 	}
@@ -143,7 +147,7 @@ func readReply(r *http.Request, via string) (reply, error) {
 		return c
 	}, r.PostFormValue(field))
 	version, err := strconv.ParseUint(r.PostFormValue("version"), 10, 64)
-	given := reply{wedding.Answer{Declined: pressed == "decline", Withdraws: pressed == "withdraw", Comment: strings.TrimSpace(comment), Via: via}, version, pressed == "ask"}
+	given := reply{answers.Answer{Declined: pressed == "decline", Withdraws: pressed == "withdraw", Comment: strings.TrimSpace(comment), Via: via}, version, pressed == "ask"}
 	if given.asks && given.Comment != "" {
 		return given, nil
 	}
@@ -159,7 +163,7 @@ func (q *question) refuse(w http.ResponseWriter, given reply, err error) int {
 	switch {
 	case q.wrong == "":
 	case given.asks:
-		q.inquiry, q.wrong = given.Comment, q.say("Your question was not sent. Please write up to %d characters, and try again.", wedding.MaxCommentChars)
+		q.inquiry, q.wrong = given.Comment, q.say("Your question was not sent. Please write up to %d characters, and try again.", answers.MaxCommentChars)
 	default:
 		q.comment = given.Comment
 	}
@@ -171,14 +175,14 @@ func (q *question) explain(w http.ResponseWriter, err error) int {
 	q.wrong = q.say("Your answer was not saved. Please try again.")
 	var field *event.FieldError
 	switch {
-	case errors.Is(err, wedding.ErrOver):
+	case errors.Is(err, facts.ErrOver):
 		q.comment, q.wrong = "", ""
 		return http.StatusConflict
-	case errors.Is(err, wedding.ErrChanged):
+	case errors.Is(err, facts.ErrChanged):
 		q.wrong = q.say("Something changed while this page was open. Please check the new details and answer again.")
 		return http.StatusConflict
 	case errors.As(err, &field), problem.Of(err).Code == problem.BodyTooLarge:
-		q.wrong = q.say("Your answer was not saved. Please shorten your comment to %d characters.", wedding.MaxCommentChars)
+		q.wrong = q.say("Your answer was not saved. Please shorten your comment to %d characters.", answers.MaxCommentChars)
 		return http.StatusUnprocessableEntity
 	case errors.Is(err, errNoAnswer):
 		return http.StatusUnprocessableEntity

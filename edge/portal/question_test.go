@@ -7,7 +7,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestADeclineStaysOnThePageUntilItIsWithdrawn(t *testing.T) {
@@ -20,11 +20,11 @@ func TestADeclineStaysOnThePageUntilItIsWithdrawn(t *testing.T) {
 	page.shows(t, "you can’t make it", "<blockquote>In hospital", "<s>120</s>", `value="withdraw"`)
 	page.hides(t, "Got it", "Please confirm", "In hospital</textarea>")
 	b.post(link, page.press(t, "confirm", "")).shows(t, "you can’t make it")
-	if row := s.row("flora"); row.State != wedding.Declined {
+	if row := s.row("flora"); row.State != tracking.Declined {
 		t.Fatalf("a plain yes has withdrawn the decline: %+v", row)
 	}
 	b.post(link, page.press(t, "withdraw", "")).shows(t, "you have confirmed")
-	if row := s.row("flora"); row.State != wedding.StateConfirmed {
+	if row := s.row("flora"); row.State != tracking.StateConfirmed {
 		t.Errorf("after withdrawing: %+v", row)
 	}
 }

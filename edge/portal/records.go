@@ -6,8 +6,9 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -22,16 +23,16 @@ type recordLink struct{ wedding, title, id string }
 
 // recordLinks returns the guest's upcoming weddings, or none if the system has no records to link.
 func (v *visit) recordLinks(s *system) (links recordLinks, err error) {
-	weddings := v.portal.cfg.Calendars.weddings.Load()
-	if weddings == nil {
+	stored := v.portal.cfg.Calendars.weddings.Load()
+	if stored == nil {
 		return links, nil
 	}
-	m, _ := weddings.Directory().Describe(wedding.Address{Integration: s.ID})
+	m, _ := stored.Directory().Describe(tracking.Address{Integration: s.ID})
 	if m.Link == nil {
 		return links, nil
 	}
 	links.label, links.required = m.Link.Label, m.Link.Required
-	all, err := v.listings((*actors.Weddings).ReadIntact, func(e *wedding.Entry) bool { return e.Day() == "" || e.OnOrAfter(v.now()) })
+	all, err := v.listings((*weddings.Client).ReadIntact, func(e *wedding.Entry) bool { return e.Day() == "" || e.OnOrAfter(v.now()) })
 	for _, l := range all {
 		if l.record == nil {
 			continue

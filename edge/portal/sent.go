@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -216,7 +216,7 @@ func (v *visit) why(reason string) string {
 		return v.say("Your system was not fully set up.")
 	case event.ReasonOptedOut, event.ReasonUnsubscribed, event.ReasonComplained, event.ReasonBounced:
 		return v.whyUnreachable(reason)
-	case actors.ReasonNoMapping:
+	case routing.ReasonNoMapping:
 		return v.say("This update is no longer set up to be sent to you.")
 	case event.ReasonQueueShare:
 		return v.say("Too many updates were already waiting for your systems. Please check that they are running, then resend this update.")

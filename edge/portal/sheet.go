@@ -8,12 +8,11 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/agenda"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 )
-
-const night = agenda.Night
 
 // row is an item of the run sheet, in words.
 type row struct {
@@ -37,14 +36,14 @@ type call struct {
 }
 
 // setSheet stores a person's items. Like the changed facts, changed lines are marked only until the person answers.
-func (q *question) setSheet(asked wedding.Question) {
+func (q *question) setSheet(asked answers.Question) {
 	if q.sheet = asked.Sheet; q.sheet == nil {
 		return
 	}
 	marks := q.answer == nil && q.asks
-	start := changeOf(asked.Changes, wedding.FactStart)
+	start := changeOf(asked.Changes, facts.Start)
 	for _, l := range q.sheet.Lines {
-		unmarkedCeremony := l.ID == wedding.Ceremony && l.Change == ""
+		unmarkedCeremony := l.ID == facts.Ceremony && l.Change == ""
 		switch {
 		case l.Change == event.LineRemoved && !marks:
 			continue
@@ -66,8 +65,8 @@ func (d describer) movedWithinDay(c *event.FactChange) bool {
 func (d describer) row(l event.SheetLine) row {
 	start, end := d.read(l.Start), d.read(l.End)
 	r := row{SheetLine: l, start: start.Time, end: end.Time, at: cmp.Or(d.shortTime(start), l.Start), until: cmp.Or(d.shortTime(end), l.End)}
-	if l.ID == wedding.Ceremony && l.Title == "Ceremony" { // the planner has not chosen it
-		r.Title = d.label(wedding.FactStart)
+	if l.ID == facts.Ceremony && l.Title == "Ceremony" { // the planner has not chosen it
+		r.Title = d.label(facts.Start)
 	}
 	switch l.Change {
 	case event.LineMoved, event.LineEdited:
@@ -79,7 +78,7 @@ func (d describer) row(l event.SheetLine) row {
 		r.change = d.say("new|item")
 	case event.LineRemoved:
 		r.change = d.say("removed|item")
-		if l.ID == wedding.Ceremony { // it still takes place
+		if l.ID == facts.Ceremony { // it still takes place
 			r.change = d.say("you are not needed for this")
 		}
 	}
@@ -92,7 +91,7 @@ func (d describer) previous(l event.SheetLine) string {
 	_, before := l.Difference(func(start, end string) string {
 		m := d.read(start)
 		text := cmp.Or(d.shortTime(m), start)
-		if !m.IsZero() && !sameDay(current.Time, m.Time) && current.Sub(m.Time).Abs() > night {
+		if !m.IsZero() && !sameDay(current.Time, m.Time) && current.Sub(m.Time).Abs() > agenda.Night {
 			text = d.dateAndClock(m)
 		}
 		if end == "" {
@@ -144,10 +143,10 @@ func (q *question) redated() bool {
 
 // otherChanges returns the changes that the marks on the person's lines do not show.
 func (q *question) otherChanges() []line {
-	ceremony := slices.ContainsFunc(q.lines, func(r row) bool { return r.ID == wedding.Ceremony && r.Change == event.LineMoved })
+	ceremony := slices.ContainsFunc(q.lines, func(r row) bool { return r.ID == facts.Ceremony && r.Change == event.LineMoved })
 	return slices.DeleteFunc(slices.Clone(q.changed), func(c line) bool {
-		inSheet := c.label == q.label(wedding.FactSchedule) && (q.marked() || q.redated())
-		inCeremony := c.label == q.label(wedding.FactStart) && ceremony
+		inSheet := c.label == q.label(facts.Schedule) && (q.marked() || q.redated())
+		inCeremony := c.label == q.label(facts.Start) && ceremony
 		return inSheet || inCeremony
 	})
 }
@@ -158,7 +157,7 @@ func (d describer) byDay(rows []row) (days []sheetDay) {
 	date := d.weddingDate()
 	for _, r := range rows {
 		if !r.start.IsZero() {
-			if last.IsZero() || d.dateOf(r.start.Add(-night)) != date || r.start.Sub(last) > night {
+			if last.IsZero() || d.dateOf(r.start.Add(-agenda.Night)) != date || r.start.Sub(last) > agenda.Night {
 				date = d.dateOf(r.start)
 			}
 			last = cmp.Or(r.end, r.start)
@@ -197,7 +196,7 @@ func (q *question) calls() (all []call) {
 	for _, start := range starts {
 		first := slices.DeleteFunc(slices.Clone(q.lines), func(r row) bool { return r.Start != start || r.Change == event.LineRemoved })
 		if len(first) == 0 { // a supplier whom no item names comes for the ceremony, even if that names others
-			first = slices.DeleteFunc(q.wholeDay(), func(r row) bool { return r.ID != wedding.Ceremony || r.Start != start })
+			first = slices.DeleteFunc(q.wholeDay(), func(r row) bool { return r.ID != facts.Ceremony || r.Start != start })
 		}
 		if len(first) > 0 {
 			r := first[max(slices.IndexFunc(first, func(r row) bool { return r.Own }), 0)]
@@ -247,7 +246,7 @@ func (q *question) progress(all []row) (lines []line) {
 func (r row) span() agenda.Span { return agenda.Span{Start: r.start, End: r.end} }
 
 // venue returns the wedding's place without its room.
-func (d describer) venue() string { return d.brief.Facts[wedding.FactPlace].Value }
+func (d describer) venue() string { return d.brief.Facts[facts.Place].Value }
 
 // isAddress reports whether a place looks like "Town hall, Market Street 1", rather than a part of the venue such as "Terrace".
 func isAddress(place string) bool { return strings.ContainsAny(place, ",0123456789") }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -116,7 +116,7 @@ func TestHistoryDoesNotDescribeItems(t *testing.T) {
 	s.edit(`"sound":{"title":"Secret song","time":"13:15","participants":["dj"]}`)
 	s.change(http.MethodPut, "/delay", `{"minutes":10}`)
 	var rows []analytics.DeliveryRow
-	for _, name := range []string{wedding.ItemPrefix + "sound", wedding.FactDelay} {
+	for _, name := range []string{facts.ItemPrefix + "sound", facts.Delay} {
 		told := analytics.DeliveryRow{
 			ID: name, Outcome: event.Delivered, EventID: name, EventType: "timeline.updated", Integration: "crm", WeddingID: "c1",
 			AcceptedAt: time.UnixMicro(s.record(t, "c1").Facts[name].Current().Stamp.Accepted),

@@ -8,9 +8,11 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/internal/guides"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -23,32 +25,32 @@ const (
 
 // connectable returns the external vendors that a guest can connect. Vendors that notify people, such as email,
 // are set up on the notification page instead, and calendars on the calendar page.
-func connectable() []adapter.Description {
-	return slices.DeleteFunc(vendors.External(), func(d adapter.Description) bool { return d.Reach.Setting == "to" || d.Category == event.CalendarSync })
+func connectable() []contract.Description {
+	return slices.DeleteFunc(vendors.External(), func(d contract.Description) bool { return d.Reach.Setting == "to" || d.Category == event.CalendarSync })
 }
 
-func describe(vendor string) (adapter.Description, error) {
+func describe(vendor string) (contract.Description, error) {
 	all := connectable()
-	if at := slices.IndexFunc(all, func(d adapter.Description) bool { return d.Vendor == vendor }); at >= 0 {
+	if at := slices.IndexFunc(all, func(d contract.Description) bool { return d.Vendor == vendor }); at >= 0 {
 		return all[at], nil
 	}
-	return adapter.Description{}, problem.New(problem.VendorUnknown, "%.80q is not a system that can be connected", vendor)
+	return contract.Description{}, problem.New(problem.VendorUnknown, "%.80q is not a system that can be connected", vendor)
 }
 
 // system is the view model of one of the guest's systems.
 type system struct {
 	api.Integration
-	desc     adapter.Description
-	tests    []api.EventType // event types that have a sample
+	desc     contract.Description
+	tests    []eventtypes.Type // event types that have a sample
 	fails    bool
 	unmapped bool
 	links    recordLinks
-	form     string        // for a new system, the token that prevents creating it twice
-	values   url.Values    // form values
-	wrong    []api.Problem // validation errors, shown next to their fields
-	made     event.Secret  // a new secret, shown once
-	name     string        // the name of that secret
-	told     string        // result of the last action
+	form     string          // for a new system, the token that prevents creating it twice
+	values   url.Values      // form values
+	wrong    []problem.Field // validation errors, shown next to their fields
+	made     event.Secret    // a new secret, shown once
+	name     string          // the name of that secret
+	told     string          // result of the last action
 	bad      bool
 }
 
@@ -60,7 +62,7 @@ func (v *visit) system() (s system, err error) {
 	if s.desc, err = describe(s.Vendor); err != nil || s.Account != "" {
 		return s, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", s.ID)
 	}
-	s.tests = slices.DeleteFunc(v.Samples(s.Vendor), func(t api.EventType) bool { return event.IsPlannerType(t.Name) })
+	s.tests = slices.DeleteFunc(v.Samples(s.Vendor), func(t eventtypes.Type) bool { return event.IsPlannerType(t.Name) })
 	if h, err := v.Health(v.Context(), s.ID); err == nil { // the page is still useful without health data
 		s.fails, s.unmapped = refuses(&s.Integration, &h), h.Condition == event.ConditionUnmapped
 	}
@@ -120,9 +122,9 @@ func (p *Portal) showVendor(v *visit) (http.Handler, error) {
 }
 
 // fixable returns the problems that the guest can fix in the form. Generated secrets are created in a later step.
-func fixable(d *adapter.Description, all []api.Problem) []api.Problem {
-	return slices.DeleteFunc(all, func(p api.Problem) bool {
-		return slices.ContainsFunc(d.Secrets, func(f adapter.Field) bool { return f.Makeable && p.Field == api.SecretField+f.Name })
+func fixable(d *contract.Description, all []problem.Field) []problem.Field {
+	return slices.DeleteFunc(all, func(p problem.Field) bool {
+		return slices.ContainsFunc(d.Secrets, func(f contract.Field) bool { return f.Makeable && p.Field == api.SecretField+f.Name })
 	})
 }
 
@@ -170,7 +172,7 @@ func (p *Portal) connect(v *visit) (http.Handler, error) {
 		}
 	}
 	if err == nil {
-		err = v.mapNewSystem(made.ID, preferences{Types: d.Sends})
+		err = v.mapNewSystem(made.ID, contacts.Preferences{Types: d.Sends})
 	}
 	return redirect(systemsPath+"/"+made.ID, "connected"), err
 }
@@ -241,7 +243,7 @@ func testSystem(v *visit, s *system) error {
 		s.told, s.bad = v.say("The setup is not complete yet. Please follow the steps on this page."), true
 	case err != nil:
 		return err
-	case attempt.Verdict == adapter.KindDelivered.String():
+	case attempt.Verdict == contract.KindDelivered.String():
 		s.told = v.say("It works: your system received the test.")
 	case attempt.Status == 0:
 		s.told, s.bad = v.say("Your system did not respond.")+" "+v.say("Please check that the address is correct and that the system is running."), true
@@ -269,7 +271,7 @@ func (v *visit) guide(s *system) guides.Guide {
 
 // localize translates a generic field into the page's language. Vendor-specific fields stay in English. It also
 // returns the language of the result.
-func (v *visit) localize(f adapter.Field) (adapter.Field, string) {
+func (v *visit) localize(f contract.Field) (contract.Field, string) {
 	if f.Name == "url" && f.Label == webhookAddress {
 		f.Label, f.Help = v.say("Webhook address"), v.say("We send your updates to this address.")
 		return f, string(v.lang)
@@ -293,8 +295,8 @@ func (s *system) reason(field string) string {
 // splitFields separates the fields that most guests fill in from the advanced ones. If a vendor has no required
 // field, for example because it offers several ways to authenticate, the common fields are those that have no
 // default and are not marked Seldom.
-func splitFields(d *adapter.Description, fields []adapter.Field) (most, others []adapter.Field) {
-	some := slices.ContainsFunc(slices.Concat(d.Settings, d.Secrets), func(f adapter.Field) bool { return f.Required })
+func splitFields(d *contract.Description, fields []contract.Field) (most, others []contract.Field) {
+	some := slices.ContainsFunc(slices.Concat(d.Settings, d.Secrets), func(f contract.Field) bool { return f.Required })
 	for _, f := range fields {
 		switch {
 		case f.Makeable:
@@ -308,7 +310,7 @@ func splitFields(d *adapter.Description, fields []adapter.Field) (most, others [
 }
 
 // signing returns the secrets that wedsync generates and the guest enters in the vendor's system.
-func (s *system) signing() (all []adapter.Field) {
+func (s *system) signing() (all []contract.Field) {
 	for _, f := range s.desc.Secrets {
 		if f.Makeable && (f.Required || f.Name == "signing") {
 			all = append(all, f)

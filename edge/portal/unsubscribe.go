@@ -7,10 +7,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 const unsubscribePath = "/unsubscribe"
@@ -19,7 +20,7 @@ const unsubscribePath = "/unsubscribe"
 type subscription struct {
 	tag     uint64 // see wedding.MailboxTag
 	address string // masked, because the link may have been forwarded
-	methods []wedding.Method
+	methods []tracking.Method
 	stopped bool
 	resumed bool // by this request
 }
@@ -34,8 +35,8 @@ func (l *link) subscriptions(tag uint64) (all []subscription) {
 		}
 	}
 	for _, m := range methods {
-		own := wedding.MailboxTag(m.Contact)
-		if adapter.ReachByKind(m.Kind).Address != event.AddressEmail || tag != 0 && own != tag {
+		own := answers.MailboxTag(m.Contact)
+		if contract.ReachByKind(m.Kind).Address != event.AddressEmail || tag != 0 && own != tag {
 			continue
 		}
 		at := slices.IndexFunc(all, func(s subscription) bool { return s.tag == own })
@@ -49,7 +50,7 @@ func (l *link) subscriptions(tag uint64) (all []subscription) {
 
 // reader returns the mailbox that the link was sent to, if that is known and the person has several.
 func (l *link) reader() string {
-	if own := l.subscriptions(wedding.TokenMailbox(l.token)); len(own) == 1 && len(l.subscriptions(0)) > 1 {
+	if own := l.subscriptions(answers.TokenMailbox(l.token)); len(own) == 1 && len(l.subscriptions(0)) > 1 {
 		return own[0].methods[0].Contact
 	}
 	return ""
@@ -66,7 +67,7 @@ func mask(text string) string {
 }
 
 func (p *Portal) showUnsubscribe(w http.ResponseWriter, l *link) {
-	p.sendSubscriptions(w, l, http.StatusOK, l.subscriptions(wedding.TokenMailbox(l.token)))
+	p.sendSubscriptions(w, l, http.StatusOK, l.subscriptions(answers.TokenMailbox(l.token)))
 }
 
 func (p *Portal) sendSubscriptions(w http.ResponseWriter, l *link, status int, all []subscription) {
@@ -81,7 +82,7 @@ func (p *Portal) unsubscribe(w http.ResponseWriter, l *link) {
 		p.failBare(w, l.Request, err)
 		return
 	}
-	tag, undo := wedding.TokenMailbox(l.token), l.PostFormValue("undo") != ""
+	tag, undo := answers.TokenMailbox(l.token), l.PostFormValue("undo") != ""
 	if tag == 0 {
 		tag, _ = strconv.ParseUint(l.PostFormValue("mailbox"), 10, 32) // anything else selects no mailbox
 	}
@@ -99,7 +100,7 @@ func (p *Portal) unsubscribe(w http.ResponseWriter, l *link) {
 		}
 		all[i].stopped, all[i].resumed = !undo, undo
 	}
-	if err := l.weddings.Reconsider(l.Context(), wedding.TokenWedding(l.token)); err != nil {
+	if err := l.weddings.Reconsider(l.Context(), answers.TokenWedding(l.token)); err != nil {
 		p.refuseLink(w, l.Request, err)
 		return
 	}

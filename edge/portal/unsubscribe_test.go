@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -75,7 +75,7 @@ func TestUnsubscribingLeavesColleaguesSubscribed(t *testing.T) {
 	s := withColleagues(t)
 	b, link := s.browser(t), s.linkIn(s.mailed(tom, 1))+"/unsubscribe"
 	b.get(link).hides(t, "i•••@")
-	b.post(link, url.Values{"mailbox": {fmt.Sprint(wedding.MailboxTag(ines))}}).shows(t, "You have unsubscribed", "t•••@blumen.example")
+	b.post(link, url.Values{"mailbox": {fmt.Sprint(answers.MailboxTag(ines))}}).shows(t, "You have unsubscribed", "t•••@blumen.example")
 	s.wantUnsubscribed(tom)
 	s.mailed(ines, 1)
 	s.moveTo(17)

@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 const (
@@ -44,7 +45,7 @@ type listing struct {
 }
 
 // reader is [actors.Weddings.ReadEach] or [actors.Weddings.ReadIntact].
-type reader func(*actors.Weddings, context.Context, []*wedding.Entry, func(int, *wedding.Wedding)) error
+type reader func(*weddings.Client, context.Context, []*wedding.Entry, func(int, *wedding.Wedding)) error
 
 // weddingsOf returns the weddings that a calendar's owner may see, earliest first. If wanted is not nil, it selects
 // them.
@@ -88,7 +89,7 @@ func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, read reader, 
 
 // candidates returns the index entries of the latest weddings that an owner may be able to see. The owner's private
 // records come last. Unlike Query.Owner, it includes the weddings that admit the owner.
-func (c *Calendars) candidates(ctx context.Context, weddings *actors.Weddings, owner wedding.Owner, granted func(string) bool) ([]*wedding.Entry, error) {
+func (c *Calendars) candidates(ctx context.Context, weddings *weddings.Client, owner facts.Owner, granted func(string) bool) ([]*wedding.Entry, error) {
 	all, err := weddings.Find(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool {
 		admitted := len(owner) > 0 && e.Admits(owner)
 		return admitted || e.Private == "" && slices.ContainsFunc(e.Channels, granted)
@@ -99,7 +100,7 @@ func (c *Calendars) candidates(ctx context.Context, weddings *actors.Weddings, o
 	var shared, private []*wedding.Entry
 	chosen := map[string]bool{}
 	for _, e := range all {
-		switch id := wedding.PublicID(e.ID); {
+		switch id := facts.PublicID(e.ID); {
 		case !chosen[id] && len(chosen) == maxListedWeddings:
 		case e.Private != "":
 			chosen[id], private = true, append(private, e)
@@ -111,14 +112,14 @@ func (c *Calendars) candidates(ctx context.Context, weddings *actors.Weddings, o
 }
 
 // readRecords returns the record of each entry, or nil if it has been deleted or read leaves it out.
-func readRecords(ctx context.Context, weddings *actors.Weddings, read reader, entries []*wedding.Entry) ([]*wedding.Wedding, error) {
+func readRecords(ctx context.Context, weddings *weddings.Client, read reader, entries []*wedding.Entry) ([]*wedding.Wedding, error) {
 	records := make([]*wedding.Wedding, len(entries))
 	err := read(weddings, ctx, entries, func(i int, w *wedding.Wedding) { records[i] = w })
 	return records, err
 }
 
 func idsOf(id string, aliases []string) []string {
-	return append([]string{wedding.PublicID(id)}, aliases...)
+	return append([]string{facts.PublicID(id)}, aliases...)
 }
 
 // shows reports whether a record belongs in the calendar.
@@ -126,7 +127,7 @@ func (c *calendar) shows(w *wedding.Wedding, granted func(channel string) bool) 
 	if w.Private == nil {
 		return len(c.Owner) > 0 && w.Admits(c.principal()) || slices.ContainsFunc(w.Channels, granted)
 	}
-	_, kept := c.Old[wedding.PublicID(w.ID)] // an imported entry goes when its channel is withdrawn
+	_, kept := c.Old[facts.PublicID(w.ID)] // an imported entry goes when its channel is withdrawn
 	return w.Admits(c.principal()) && (kept || !w.OnlyImported())
 }
 

@@ -165,9 +165,6 @@ func Lookup(code string) Kind {
 		k.Code = code
 		return k
 	}
-	if code == TooManyOfUser { // the server no longer returns it, so Kinds omits it
-		return Kind{Code: code, Status: http.StatusTooManyRequests, Title: "Too many connections from this user"}
-	}
 	return Kind{Code: code, Status: http.StatusInternalServerError, Title: table[Internal].Title}
 }
 

@@ -12,7 +12,7 @@ import (
 	"testing/iotest"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -42,7 +42,7 @@ func TestTable(t *testing.T) {
 		}
 	}
 	for _, code := range []string{
-		adapter.CodeSignatureMissing, adapter.CodeSignatureInvalid, adapter.CodeTimestampInvalid, adapter.CodeTimestampOld,
+		contract.CodeSignatureMissing, contract.CodeSignatureInvalid, contract.CodeTimestampInvalid, contract.CodeTimestampOld,
 	} {
 		if problem.Status(code) != 401 {
 			t.Errorf("the adapters' code %s is answered %d", code, problem.Status(code))

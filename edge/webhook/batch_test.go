@@ -14,7 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -23,19 +23,21 @@ import (
 
 // scripted is a vendor whose results the test controls.
 type scripted struct {
-	adapter.Connection
+	contract.Connection
 	id        string
 	window    time.Duration
-	reception adapter.Reception
+	reception contract.Reception
 	verify    error
 	decode    error
 }
 
-func (s *scripted) Verify(*adapter.Inbound, time.Time) (string, error) { return s.id, s.verify }
-func (s *scripted) Decode(*adapter.Inbound) (adapter.Reception, error) { return s.reception, s.decode }
-func (s *scripted) ReplayWindow() time.Duration                        { return s.window }
+func (s *scripted) Verify(*contract.Inbound, time.Time) (string, error) { return s.id, s.verify }
+func (s *scripted) Decode(*contract.Inbound) (contract.Reception, error) {
+	return s.reception, s.decode
+}
+func (s *scripted) ReplayWindow() time.Duration { return s.window }
 
-var _ adapter.Receiver = (*scripted)(nil)
+var _ contract.Receiver = (*scripted)(nil)
 
 func scriptedNode(t *testing.T, s *scripted) *node {
 	t.Helper()
@@ -47,7 +49,7 @@ type only struct{ *scripted }
 func (o only) Find(id string) (webhook.Party, bool) {
 	return webhook.Party{
 		Integration: event.Integration{ID: id, Vendor: "venuemaster", Channel: "couple:{coupleId}"},
-		Connection:  func() (adapter.Connection, error) { return o.scripted, nil },
+		Connection:  func() (contract.Connection, error) { return o.scripted, nil },
 	}, true
 }
 
@@ -57,7 +59,7 @@ func message(id, payload string) event.Message {
 
 func TestBatch(t *testing.T) {
 	t.Parallel()
-	s := &scripted{window: time.Minute, reception: adapter.Reception{Messages: []event.Message{
+	s := &scripted{window: time.Minute, reception: contract.Reception{Messages: []event.Message{
 		message("m1", `{"coupleId":"c1"}`), message("m2", `{}`), message("", `{"coupleId":4711}`), message("m4", `{"coupleId":true}`),
 	}}}
 	n := scriptedNode(t, s)
@@ -95,7 +97,7 @@ func TestBatch(t *testing.T) {
 // A webhook at the message limit is accepted. One above it produces no events.
 func TestTooManyMessages(t *testing.T) {
 	t.Parallel()
-	s := &scripted{reception: adapter.Reception{Messages: make([]event.Message, 1001)}}
+	s := &scripted{reception: contract.Reception{Messages: make([]event.Message, 1001)}}
 	for i := range s.reception.Messages {
 		s.reception.Messages[i] = message(fmt.Sprint(i), `{"coupleId":"c1"}`)
 	}
@@ -130,7 +132,7 @@ func TestReplies(t *testing.T) {
 
 func TestLogFailure(t *testing.T) {
 	t.Parallel()
-	s := &scripted{reception: adapter.Reception{Messages: []event.Message{message("m1", `{"coupleId":"c1"}`), message("m2", `{"coupleId":"c1"}`)}}}
+	s := &scripted{reception: contract.Reception{Messages: []event.Message{message("m1", `{"coupleId":"c1"}`), message("m2", `{"coupleId":"c1"}`)}}}
 	n := scriptedNode(t, s)
 	publish, calls := n.publish, 0
 	n.publish = func(ctx context.Context, d ingest.Draft) (ingest.Receipt, error) {

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -15,14 +15,14 @@ var byteOrderMark = []byte("\xef\xbb\xbf")
 
 // verify checks a webhook's signature and returns the webhook, decompressed and without a byte order mark. The
 // signature may cover either the compressed or the decompressed body, because senders differ.
-func (h *Handler) verify(c *call, receiver adapter.Receiver, sent []byte) (_ *adapter.Inbound, id string, err error) {
+func (h *Handler) verify(c *call, receiver contract.Receiver, sent []byte) (_ *contract.Inbound, id string, err error) {
 	text, err := unpack(sent, c.r.Header.Get("Content-Encoding"), h.cfg.MaxBytes)
 	if err != nil {
 		return nil, "", err
 	}
-	in := &adapter.Inbound{Header: c.r.Header, Body: text, URL: c.r.Host + c.r.URL.RequestURI()}
+	in := &contract.Inbound{Header: c.r.Header, Body: text, URL: c.r.Host + c.r.URL.RequestURI()}
 	if id, err = receiver.Verify(in, c.now); err != nil && !bytes.Equal(text, sent) {
-		id, err = receiver.Verify(&adapter.Inbound{Header: c.r.Header, Body: sent, URL: in.URL}, c.now)
+		id, err = receiver.Verify(&contract.Inbound{Header: c.r.Header, Body: sent, URL: in.URL}, c.now)
 	}
 	if err != nil {
 		return nil, "", verifyFailed(err)

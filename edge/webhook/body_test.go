@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
@@ -77,8 +77,8 @@ func TestBodyEncodings(t *testing.T) {
 // An unreadable message is reported by its ID and does not affect the other messages.
 func TestOneUnreadableMessage(t *testing.T) {
 	t.Parallel()
-	s := &scripted{reception: adapter.Reception{Messages: []event.Message{
-		{ID: "m1", Err: &adapter.DecodeError{Field: "messages[0].from", Reason: "is missing"}}, message("m2", `{"coupleId":"c1"}`),
+	s := &scripted{reception: contract.Reception{Messages: []event.Message{
+		{ID: "m1", Err: &contract.DecodeError{Field: "messages[0].from", Reason: "is missing"}}, message("m2", `{"coupleId":"c1"}`),
 	}}}
 	n := scriptedNode(t, s)
 	a := n.do(t, "POST", venuePath, nil, []byte(`{}`))

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -51,7 +51,7 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 	if err != nil {
 		return nil, err
 	}
-	id, window, err := ev.verify(conn, &adapter.Inbound{Header: c.r.Header, Body: body}, c.now)
+	id, window, err := ev.verify(conn, &contract.Inbound{Header: c.r.Header, Body: body}, c.now)
 	if err != nil {
 		return nil, err
 	}
@@ -67,13 +67,13 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 	if strings.HasPrefix(id, signatureID) { // it is used once, whatever the rest of the body says
 		m.ID = id
 	}
-	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: adapter.Reception{Messages: []event.Message{m}}})
+	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: contract.Reception{Messages: []event.Message{m}}})
 }
 
 // signatureID begins the ID of an event that is signed only in its body.
 const signatureID = "signature:"
 
-func (h *Handler) channelParty(c *call) (event.Integration, adapter.Connection, error) {
+func (h *Handler) channelParty(c *call) (event.Integration, contract.Connection, error) {
 	id := cmp.Or(c.r.Header.Get(IntegrationHeader), c.r.URL.Query().Get("integration"))
 	if id == "" {
 		return event.Integration{}, nil, problem.New(problem.IntegrationUnnamed,
@@ -126,7 +126,7 @@ func (ev *channelEvent) readTime() error {
 
 // verify checks the signature in the headers, in the body, or both if both are present. It returns the ID by
 // which to deduplicate the event, and how long duplicates can arrive.
-func (ev *channelEvent) verify(conn adapter.Connection, in *adapter.Inbound, now time.Time) (id string, window time.Duration, err error) {
+func (ev *channelEvent) verify(conn contract.Connection, in *contract.Inbound, now time.Time) (id string, window time.Duration, err error) {
 	if ev.Signature != "" {
 		if err := ev.verifyBody(conn, now); err != nil {
 			return "", 0, err
@@ -137,8 +137,8 @@ func (ev *channelEvent) verify(conn adapter.Connection, in *adapter.Inbound, now
 			return signatureID + strings.ToLower(ev.Signature), tolerance, nil
 		}
 	}
-	receiver, ok := conn.(adapter.Receiver)
-	if _, raw := conn.(adapter.RawReceiver); !ok || raw {
+	receiver, ok := conn.(contract.Receiver)
+	if _, raw := conn.(contract.RawReceiver); !ok || raw {
 		return "", 0, problem.New(problem.SignatureMissing, "the body has no signature, and this integration does not support signatures in headers")
 	}
 	if id, err = receiver.Verify(in, now); err != nil {
@@ -147,14 +147,14 @@ func (ev *channelEvent) verify(conn adapter.Connection, in *adapter.Inbound, now
 	return id, receiver.ReplayWindow(), nil
 }
 
-func (ev *channelEvent) verifyBody(conn adapter.Connection, now time.Time) error {
+func (ev *channelEvent) verifyBody(conn contract.Connection, now time.Time) error {
 	if ev.at.IsZero() {
 		return problem.New(problem.TimestampInvalid, "timestamp is missing; a signature in the body requires a timestamp")
 	}
 	if off := now.Sub(ev.at).Abs(); off > tolerance {
 		return problem.New(problem.TimestampOld, "timestamp %.40s is %v from now; the limit is %v", ev.stamp, off.Round(time.Second), tolerance)
 	}
-	keys, ok := conn.(adapter.Keyholder)
+	keys, ok := conn.(contract.Keyholder)
 	if !ok {
 		return problem.New(problem.SignatureInvalid, "this integration does not support signatures in the body")
 	}

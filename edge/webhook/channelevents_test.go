@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -220,7 +220,7 @@ func TestChannelEventsRefused(t *testing.T) {
 }
 
 // openKeys is a connection that accepts every signature.
-type openKeys struct{ adapter.Connection }
+type openKeys struct{ contract.Connection }
 
 func (openKeys) SignedBy([]byte, ...[]byte) bool { return true }
 
@@ -229,7 +229,7 @@ type everybody struct{}
 func (everybody) Find(id string) (webhook.Party, bool) {
 	return webhook.Party{
 		Integration: event.Integration{ID: id, Vendor: "venuemaster", Channel: "couple:{coupleId}"},
-		Connection:  func() (adapter.Connection, error) { return openKeys{}, nil },
+		Connection:  func() (contract.Connection, error) { return openKeys{}, nil },
 	}, true
 }
 

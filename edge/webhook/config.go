@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -26,7 +26,7 @@ type Directory interface {
 // Party is an integration and its connection. Connection returns an error if settings or secrets are incomplete.
 type Party struct {
 	Integration event.Integration
-	Connection  func() (adapter.Connection, error)
+	Connection  func() (contract.Connection, error)
 	// Strays returns a channel's owner, such as "supplierId 77", if it differs from the integration's owner, and ""
 	// otherwise. If Strays is nil, the check is skipped.
 	Strays func(channel string) string
@@ -104,7 +104,7 @@ type Config struct {
 	Metrics prometheus.Registerer // optional
 
 	// Decode, if it is set, decodes a verified webhook in place of its receiver, and withholds the echoes of deliveries.
-	Decode func(context.Context, *event.Integration, adapter.Receiver, *adapter.Inbound) (adapter.Reception, error)
+	Decode func(context.Context, *event.Integration, contract.Receiver, *contract.Inbound) (contract.Reception, error)
 
 	MaxBytes          int           // maximum body size; default 3 MiB, the largest that any vendor sends
 	PerHour           int           // verified webhooks per hour and integration, unless it or its vendor sets a limit; default 1000

@@ -10,7 +10,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
@@ -195,7 +195,7 @@ func auditDetail(c *call, p *problem.Problem) string {
 		return p.Detail
 	}
 	request := "request " + c.requestID
-	if bad, ok := errors.AsType[*adapter.DecodeError](p); ok {
+	if bad, ok := errors.AsType[*contract.DecodeError](p); ok {
 		return describeDecodeError(bad) + "; " + request
 	}
 	return request
@@ -231,7 +231,7 @@ func (a *response) write(w http.ResponseWriter) {
 }
 
 // party returns the integration and its connection, or an error if it is unknown, disabled or incomplete.
-func (h *Handler) party(c *call, id string) (event.Integration, adapter.Connection, error) {
+func (h *Handler) party(c *call, id string) (event.Integration, contract.Connection, error) {
 	none := event.Integration{}
 	if event.CheckID(id) != nil {
 		return none, nil, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", id)
@@ -258,7 +258,7 @@ func (h *Handler) party(c *call, id string) (event.Integration, adapter.Connecti
 
 // verifyFailed converts an error from Verify or Handshake to a problem.
 func verifyFailed(err error) error {
-	if bad, ok := errors.AsType[*adapter.VerifyError](err); ok {
+	if bad, ok := errors.AsType[*contract.VerifyError](err); ok {
 		return problem.New(bad.Code, "%s", bad.Reason)
 	}
 	return fmt.Errorf("webhook: verify: %w", err)

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -33,9 +33,9 @@ func (h *Handler) recordRejected(c *call, p *problem.Problem) {
 const codeIgnored = "webhook_ignored"
 
 // recordIgnored takes the signals of kind SignalIgnored out of a webhook, and records them in the integration's inbox.
-func (h *Handler) recordIgnored(c *call, got *adapter.Reception) {
-	got.Signals = slices.DeleteFunc(got.Signals, func(s adapter.Signal) bool {
-		if s.Kind != adapter.SignalIgnored {
+func (h *Handler) recordIgnored(c *call, got *contract.Reception) {
+	got.Signals = slices.DeleteFunc(got.Signals, func(s contract.Signal) bool {
+		if s.Kind != contract.SignalIgnored {
 			return false
 		}
 		r := event.Refusal{At: c.now.UTC(), Code: codeIgnored, Detail: s.Text, Verified: !s.Unverified}
@@ -62,7 +62,7 @@ func (h *Handler) note(c *call, code string, change func(*event.Inbox)) {
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?`)
 
 // describeDecodeError names the invalid field and the reason, with quoted values removed.
-func describeDecodeError(bad *adapter.DecodeError) string {
+func describeDecodeError(bad *contract.DecodeError) string {
 	reason := quoted.ReplaceAllString(bad.Reason, "…")
 	if bad.Field == "" {
 		return reason

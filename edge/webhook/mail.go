@@ -5,7 +5,7 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -33,7 +33,7 @@ func (h *Handler) mayBeLargeMail(r *http.Request) bool {
 }
 
 // receiveMail is like receive, but checks the password first, and returns the start and the end of a body that is too large.
-func (h *Handler) receiveMail(c *call, receiver adapter.Receiver, lookupErr error) ([]byte, error) {
+func (h *Handler) receiveMail(c *call, receiver contract.Receiver, lookupErr error) ([]byte, error) {
 	if lookupErr != nil {
 		return nil, lookupErr
 	}

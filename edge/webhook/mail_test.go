@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -21,9 +21,9 @@ const (
 )
 
 // signalQueue collects the signals that reach the weddings.
-type signalQueue chan adapter.Signal
+type signalQueue chan contract.Signal
 
-func (q signalQueue) HandleSignal(_ context.Context, _ string, s *adapter.Signal) error {
+func (q signalQueue) HandleSignal(_ context.Context, _ string, s *contract.Signal) error {
 	q <- *s
 	return nil
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -14,8 +14,8 @@ const mailboxChannel = "mailbox:"
 
 // mailDecoder is a connection that can read a mail which no webhook has brought.
 type mailDecoder interface {
-	adapter.Receiver
-	DecodeMail(raw []byte) (adapter.Reception, error)
+	contract.Receiver
+	DecodeMail(raw []byte) (contract.Reception, error)
 }
 
 // ReceiveMail handles a mail from an integration's mailbox as if a verified webhook had brought it. After an error, the caller must

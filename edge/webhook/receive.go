@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -28,7 +29,7 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	}
 	c.action = "webhook.receive"
 	in, conn, err := h.vendorParty(c)
-	receiver, ok := conn.(adapter.Receiver)
+	receiver, ok := conn.(contract.Receiver)
 	if err == nil && !ok {
 		err = problem.New(problem.NotAReceiver, "%s does not send webhooks", c.vendor)
 	}
@@ -58,7 +59,7 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	return h.accept(ctx, c, in, receiver.ReplayWindow(), decoded{id: id, body: inbound.Body, Reception: got})
 }
 
-func (h *Handler) decode(ctx context.Context, in *event.Integration, receiver adapter.Receiver, r *adapter.Inbound) (adapter.Reception, error) {
+func (h *Handler) decode(ctx context.Context, in *event.Integration, receiver contract.Receiver, r *contract.Inbound) (contract.Reception, error) {
 	if h.cfg.Decode == nil {
 		return receiver.Decode(r)
 	}
@@ -74,22 +75,22 @@ func (h *Handler) accept(ctx context.Context, c *call, in event.Integration, win
 	if err := h.handleSignals(ctx, in.ID, got.Signals); err != nil {
 		return nil, err
 	}
-	if in.Channel == "" && slices.ContainsFunc(got.Signals, func(s adapter.Signal) bool { return s.Kind == adapter.SignalReply }) {
+	if in.Channel == "" && slices.ContainsFunc(got.Signals, func(s contract.Signal) bool { return s.Kind == contract.SignalReply }) {
 		got.Messages = nil // the reply has reached its wedding, and an account needs no channel for that
 	}
 	return h.publish(ctx, c, in, window, got)
 }
 
 // checkedBody returns the body that the receiver decodes, after converting a form and validating the JSON.
-func (h *Handler) checkedBody(receiver adapter.Receiver, in *adapter.Inbound) ([]byte, error) {
-	if _, raw := receiver.(adapter.RawReceiver); raw {
+func (h *Handler) checkedBody(receiver contract.Receiver, in *contract.Inbound) ([]byte, error) {
+	if _, raw := receiver.(contract.RawReceiver); raw {
 		return in.Body, nil
 	}
 	body, err := fromForm(in.Header.Get("Content-Type"), in.Body)
 	if err != nil {
 		return nil, err
 	}
-	if _, lists := receiver.(adapter.ListReceiver); lists {
+	if _, lists := receiver.(contract.ListReceiver); lists {
 		return body, ingest.CheckObjectOrArray(body, h.limits)
 	}
 	return body, ingest.CheckObject(body, h.limits)
@@ -102,12 +103,12 @@ func validatesURL(r *http.Request) bool {
 		return false
 	}
 	vendor, _ := adapter.Lookup(r.PathValue("vendor")) // nil after an error
-	_, open := vendor.(adapter.Handshaker)
+	_, open := vendor.(contract.Handshaker)
 	return open
 }
 
 // vendorParty is like party, for routes that also name the vendor.
-func (h *Handler) vendorParty(c *call) (event.Integration, adapter.Connection, error) {
+func (h *Handler) vendorParty(c *call) (event.Integration, contract.Connection, error) {
 	vendor := c.r.PathValue("vendor")
 	if _, err := adapter.Lookup(vendor); err != nil {
 		return event.Integration{}, nil, problem.New(problem.VendorUnknown, "%v", err)
@@ -123,12 +124,12 @@ func (h *Handler) handshake(_ context.Context, c *call) (*response, error) {
 	// An open handshake carries no credentials. Its response is the same whether the integration exists or not, so
 	// lookupErr appears only in the audit record.
 	vendor, _ := adapter.Lookup(c.vendor) // nil after an error
-	hs, open := vendor.(adapter.Handshaker)
+	hs, open := vendor.(contract.Handshaker)
 	if !open {
 		if lookupErr != nil {
 			return nil, lookupErr
 		}
-		if hs, _ = conn.(adapter.Handshaker); hs == nil {
+		if hs, _ = conn.(contract.Handshaker); hs == nil {
 			return nil, problem.New(problem.NoHandshake, "%s does not verify URLs with GET; send webhooks with POST", c.vendor)
 		}
 	}
@@ -148,7 +149,7 @@ func (h *Handler) admit(c *call, in event.Integration) error {
 }
 
 func decodeFailed(err error) error {
-	if bad, ok := errors.AsType[*adapter.DecodeError](err); ok {
+	if bad, ok := errors.AsType[*contract.DecodeError](err); ok {
 		return problem.New(problem.WebhookUndecodable, "%v", bad).Because(bad)
 	}
 	if errors.Is(err, journal.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) { // its wedding could not be read
@@ -161,7 +162,7 @@ func decodeFailed(err error) error {
 type decoded struct {
 	id   string // the webhook ID; empty if the protocol has none
 	body []byte
-	adapter.Reception
+	contract.Reception
 	channel string // the channel for all messages; if empty, the integration's template is used
 }
 

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -19,21 +19,21 @@ import (
 type Signals interface {
 	// HandleSignal returns when the signal's effect is durable. It may be repeated. A signal that must have no effect is
 	// not an error.
-	HandleSignal(ctx context.Context, integration string, s *adapter.Signal) error
+	HandleSignal(ctx context.Context, integration string, s *contract.Signal) error
 }
 
 // signalChannel is the channel in a signal's claim. It has no events, so an interrupted signal is handled again.
 const signalChannel = "wedsync:signals"
 
 // handleSignals handles each signal once, in order. After an error, the sender must resend the webhook.
-func (h *Handler) handleSignals(ctx context.Context, integration string, signals []adapter.Signal) error {
+func (h *Handler) handleSignals(ctx context.Context, integration string, signals []contract.Signal) error {
 	if h.cfg.Signals == nil {
 		return nil
 	}
 	ctx = journal.Patient(ctx)
 	for i := range signals {
 		switch err := h.handleSignal(ctx, integration, &signals[i]); {
-		case errors.As(err, new(*adapter.DecodeError)):
+		case errors.As(err, new(*contract.DecodeError)):
 			return decodeFailed(err)
 		case err != nil:
 			return logFailed(err)
@@ -42,7 +42,7 @@ func (h *Handler) handleSignals(ctx context.Context, integration string, signals
 	return nil
 }
 
-func (h *Handler) handleSignal(ctx context.Context, integration string, s *adapter.Signal) error {
+func (h *Handler) handleSignal(ctx context.Context, integration string, s *contract.Signal) error {
 	if s.ID == "" {
 		return h.cfg.Signals.HandleSignal(ctx, integration, s)
 	}

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -33,7 +33,7 @@ func TestAMessageHasItsEffectOnceItIsStored(t *testing.T) {
 	m := message("m1", `{"coupleId":"c1"}`)
 	m.Stored = func(context.Context, *event.Event) error { effects.Add(1); return nil }
 	n := start(t, func(c *webhook.Config) {
-		c.Directory = only{&scripted{reception: adapter.Reception{Messages: []event.Message{m}}}}
+		c.Directory = only{&scripted{reception: contract.Reception{Messages: []event.Message{m}}}}
 		c.Publisher = &busyOnce{Publisher: c.Publisher}
 	})
 	for i, want := range []struct {
@@ -68,7 +68,7 @@ func TestAWithheldMessageIsAcceptedOnceAndNotPublished(t *testing.T) {
 		return nil
 	}
 	n := start(t, func(c *webhook.Config) {
-		c.Directory = only{&scripted{reception: adapter.Reception{Messages: []event.Message{m}}}}
+		c.Directory = only{&scripted{reception: contract.Reception{Messages: []event.Message{m}}}}
 		var err error
 		c.Publisher, err = ingest.New(ingest.Config{Log: unusedLog{t}})
 		must(t, err)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -371,7 +371,7 @@ func TestMessagesCarryTheirWedding(t *testing.T) {
 		n := start(t, func(cfg *webhook.Config) {
 			cfg.Directory = found{webhook.Party{
 				Integration: event.Integration{ID: "venue", Vendor: "venuemaster", Channel: c.channel, Owner: c.owner},
-				Connection:  func() (adapter.Connection, error) { return s, nil },
+				Connection:  func() (contract.Connection, error) { return s, nil },
 			}}
 		})
 		a := n.do(t, "POST", venuePath, nil, []byte(`{}`))

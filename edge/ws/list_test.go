@@ -16,9 +16,12 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/ws"
@@ -29,7 +32,7 @@ const listChannel = event.WeddingsChannel
 
 var plannerViewer = map[string]any{"planner": true}
 
-func ownerViewer(name, id string) any { return map[string]any{"owner": wedding.Owner{name: id}} }
+func ownerViewer(name, id string) any { return map[string]any{"owner": facts.Owner{name: id}} }
 
 func liveToken(tb testing.TB, viewer any) string {
 	tb.Helper()
@@ -108,7 +111,7 @@ func (n *weddingNode) check(err error) {
 
 func (n *weddingNode) hire(id, supplier string) {
 	n.tb.Helper()
-	n.check(n.weddings.SetParticipant(n.tb.Context(), id, wedding.Participant{ID: supplier, Owner: wedding.Owner{"supplierId": supplier}}))
+	n.check(n.weddings.SetParticipant(n.tb.Context(), id, team.Participant{ID: supplier, Owner: facts.Owner{"supplierId": supplier}}))
 }
 
 func (n *weddingNode) setDate(id, date string) {
@@ -129,11 +132,11 @@ func (n *weddingNode) store(count int, suppliers func(wedding int) []string) {
 		group.Go(func() error {
 			w := &wedding.Wedding{V: event.Version, ID: fmt.Sprint("s", i)}
 			start := now.AddDate(0, 2, 0).Add(time.Duration(i) * time.Hour).Format(time.RFC3339)
-			said := wedding.Statement{IDs: []string{w.ID}, Source: "api", Channel: "planning"}
+			said := facts.Statement{IDs: []string{w.ID}, Source: "api", Channel: "planning"}
 			said.Read(newEvent(said.Channel, "timeline.updated", fmt.Sprintf(`{"coupleName":"Couple %d","ceremonyTime":%q,"venue":"Old Mill"}`, i, start)), nil)
 			w.Merge(now, &said)
 			for _, id := range suppliers(i) {
-				if err := w.SetParticipant(wedding.Participant{ID: id, Owner: wedding.Owner{"supplierId": id}}, now); err != nil {
+				if err := w.SetParticipant(team.Participant{ID: id, Owner: facts.Owner{"supplierId": id}}, now); err != nil {
 					return err
 				}
 			}
@@ -161,7 +164,7 @@ func TestListsFollowTheirWeddings(t *testing.T) {
 	agency.await("c")
 	couple.await("a")
 
-	n.check(n.weddings.Ask(ctx, "c", n.get("c").ParticipantByID("5").PersonKey(), wedding.Answer{Comment: "Where do I park?"}))
+	n.check(n.weddings.Ask(ctx, "c", n.get("c").ParticipantByID("5").PersonKey(), answers.Answer{Comment: "Where do I park?"}))
 	for _, s := range []*listScreen{planner, agency} {
 		if u := s.update(); len(u.Items) != 1 || u.Items[0].Unread != 1 {
 			t.Errorf("after a question: %+v", u)
@@ -331,27 +334,27 @@ func TestListOnOtherTransports(t *testing.T) {
 
 // observedWeddings counts what lists use. If faulty is set, it fails the first query and the first read, and reports no save.
 type observedWeddings struct {
-	*actors.Weddings
+	*weddings.Client
 	faulty                  bool
 	queries, reads, watches atomic.Int32
 }
 
 func (o *observedWeddings) install(c *ws.Config) {
-	o.Weddings, c.Weddings = c.Weddings.(*actors.Weddings), o
+	o.Client, c.Weddings = c.Weddings.(*weddings.Client), o
 }
 
 func (o *observedWeddings) Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, error) {
 	if o.queries.Add(1) == 1 && o.faulty {
 		return nil, context.DeadlineExceeded
 	}
-	return o.Weddings.Find(ctx, q)
+	return o.Client.Find(ctx, q)
 }
 
 func (o *observedWeddings) Get(ctx context.Context, id string) (*wedding.Wedding, error) {
 	if o.reads.Add(1) == 1 && o.faulty {
 		return nil, context.DeadlineExceeded
 	}
-	return o.Weddings.Get(ctx, id)
+	return o.Client.Get(ctx, id)
 }
 
 func (o *observedWeddings) WatchKey(key string, changed func()) func() {
@@ -359,7 +362,7 @@ func (o *observedWeddings) WatchKey(key string, changed func()) func() {
 		changed = func() {}
 	}
 	o.watches.Add(1)
-	stop := o.Weddings.WatchKey(key, changed)
+	stop := o.Client.WatchKey(key, changed)
 	return func() {
 		stop()
 		o.watches.Add(-1)
@@ -390,7 +393,7 @@ func (u *unavailableWeddings) Get(ctx context.Context, id string) (*wedding.Wedd
 	if u.reads.Add(1) <= 5 {
 		return nil, journal.ErrUnavailable
 	}
-	return u.Weddings.Get(ctx, id)
+	return u.Client.Get(ctx, id)
 }
 
 func TestListDoesNotOpenEmptyDuringAnOutage(t *testing.T) {

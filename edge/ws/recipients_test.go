@@ -7,14 +7,16 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 func TestRecipientsChannelIsOnlyForThePlanner(t *testing.T) {
 	t.Parallel()
 	n := startWeddingNode(t)
 	n.setGuests("w7", 80)
-	florist := wedding.Participant{ID: "42", Owner: wedding.Owner{"supplierId": "42"}}
+	florist := team.Participant{ID: "42", Owner: facts.Owner{"supplierId": "42"}}
 	if err := n.weddings.SetParticipant(t.Context(), "w7", florist); err != nil {
 		t.Fatal(err)
 	}
@@ -23,12 +25,12 @@ func TestRecipientsChannelIsOnlyForThePlanner(t *testing.T) {
 		c.subscribe(event.RecipientsChannel + "w7")
 		return c
 	}
-	others := []*rawConn{listen(nil), listen(map[string]any{"owner": florist.Owner}), listen(map[string]any{"owner": wedding.Owner{"coupleId": "w7"}})}
+	others := []*rawConn{listen(nil), listen(map[string]any{"owner": florist.Owner}), listen(map[string]any{"owner": facts.Owner{"coupleId": "w7"}})}
 	planner := listen(map[string]any{"planner": true})
 	if got := string(planner.nextData()); !strings.Contains(got, `"state":"unreachable"`) || !strings.Contains(got, event.RecipientsChanged) {
 		t.Fatalf("on subscribing: %s", got)
 	}
-	if err := n.weddings.Answer(t.Context(), "w7", florist.PersonKey(), 1, wedding.Answer{Declined: true, Comment: "flu", Via: "phone"}); err != nil {
+	if err := n.weddings.Answer(t.Context(), "w7", florist.PersonKey(), 1, answers.Answer{Declined: true, Comment: "flu", Via: "phone"}); err != nil {
 		t.Fatal(err)
 	}
 	if got := string(planner.nextData()); !strings.Contains(got, `"comment":"flu"`) {

@@ -12,6 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/edge/internal/present"
 )
 
@@ -22,7 +24,7 @@ type Weddings interface {
 	// Watch calls changed when the record with exactly this ID may have changed. Calls can be lost.
 	Watch(id string, changed func()) (stop func())
 	// Rows returns who has which of a wedding's facts.
-	Rows(w *wedding.Wedding) []wedding.Row
+	Rows(w *wedding.Wedding) []messaging.Row
 }
 
 // stateFollower keeps a subscriber of a state channel up to date.
@@ -78,9 +80,9 @@ func (h *hub) stateOf(name string) (*stateKind, string) {
 
 // viewer is the weddingViewer claim, which decides how much of a wedding a client sees. A nil *viewer sees only the facts.
 type viewer struct {
-	Planner bool          `json:"planner"` // sees everything
-	Owner   wedding.Owner `json:"owner"`   // sees the weddings that admit this owner, with the owner's bookings; an agency sees all of its own
-	Link    string        `json:"link"`    // sees the version of the wedding that accepts this confirmation link; see Server.LinkToken
+	Planner bool        `json:"planner"` // sees everything
+	Owner   facts.Owner `json:"owner"`   // sees the weddings that admit this owner, with the owner's bookings; an agency sees all of its own
+	Link    string      `json:"link"`    // sees the version of the wedding that accepts this confirmation link; see Server.LinkToken
 }
 
 func (v *viewer) check() error {
@@ -149,11 +151,11 @@ func (h *hub) readWeddings(ctx context.Context, id string, meanings ...meaning) 
 
 // readWedding returns the record for an ID or alias, or nil if there is none. It never returns a private record.
 func (h *hub) readWedding(ctx context.Context, id string) (*wedding.Wedding, error) {
-	if wedding.PublicID(id) != id {
+	if facts.PublicID(id) != id {
 		return nil, nil
 	}
 	w, err := h.cfg.Weddings.Get(ctx, id)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil, nil
 	}
 	return w, err

@@ -15,9 +15,11 @@ import (
 	"github.com/centrifugal/protocol"
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/edge/ws"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -28,7 +30,7 @@ const weddingChannel = event.WeddingChannel + "w7"
 // weddingNode is a server in front of a whole node, which keeps the weddings.
 type weddingNode struct {
 	*node
-	weddings *actors.Weddings
+	weddings *weddings.Client
 }
 
 func startWeddingNode(tb testing.TB, change ...func(*ws.Config)) *weddingNode {
@@ -196,7 +198,7 @@ func TestWeddingChannelViewers(t *testing.T) {
 	n.state("w7", "supplier:dashboard:6", "booking.confirmed", "api", `{"bookingId":"band"}`)
 	n.state("w7", "couple:updates:w7", "guest_count.changed", "webhook:forms", `{"guestCount":70}`)
 	n.setGuests("w7", 80)
-	supplier := func(id string) any { return map[string]any{"owner": wedding.Owner{"supplierId": id}} }
+	supplier := func(id string) any { return map[string]any{"owner": facts.Owner{"supplierId": id}} }
 	follow := func(viewer any, bookings, conflicts int) *rawConn {
 		c := dialConnected(t, n.node, viewerToken(t, viewer))
 		c.subscribe(weddingChannel)
@@ -230,7 +232,7 @@ func TestWeddingChannelViewers(t *testing.T) {
 	if r.Error != nil || r.History.Offset != 0 || len(r.History.Publications) > 0 {
 		t.Errorf("the stranger's history is %v", r)
 	}
-	if err := n.weddings.SetParticipant(t.Context(), "w7", wedding.Participant{ID: "9", Owner: wedding.Owner{"supplierId": "9"}}); err != nil {
+	if err := n.weddings.SetParticipant(t.Context(), "w7", team.Participant{ID: "9", Owner: facts.Owner{"supplierId": "9"}}); err != nil {
 		t.Fatal(err)
 	}
 	wantGuests(t, stranger.nextData(), 81)

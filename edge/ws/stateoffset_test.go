@@ -9,7 +9,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
@@ -77,7 +78,7 @@ func TestWeddingsNumberDoesNotPassToACouple(t *testing.T) {
 func TestWarningsAreSentButNameNoSupplierToGuests(t *testing.T) {
 	t.Parallel()
 	n := startWeddingNode(t)
-	band := wedding.Participant{ID: "owls-1", Name: "Night owls", Owner: wedding.Owner{"supplierId": "owls-2"}}
+	band := team.Participant{ID: "owls-1", Name: "Night owls", Owner: facts.Owner{"supplierId": "owls-2"}}
 	n.check(n.weddings.SetParticipant(t.Context(), "w7", band))
 	for _, minutes := range []int{60, 90} {
 		n.state("w7", "planning", "timeline.updated", "api", fmt.Sprintf(`{"ceremonyTime":"2031-06-14T15:00:00+02:00","schedule":["12:00 Lunch",

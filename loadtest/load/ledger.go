@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/loadtest/checker"
@@ -244,7 +244,7 @@ func (t *ledger) history(logs map[string][]checker.Entry) (h *checker.History, s
 	h = &checker.History{Ops: t.ops, Values: slices.Clone(t.values), Sightings: t.sightings, Faults: t.windows, Logs: logs, Watchers: t.plan.people.watchers}
 	h.People = map[string]bool{}
 	for _, in := range t.plan.people.integrations {
-		h.People[in.id] = adapter.ReachOf(in.category).Personal()
+		h.People[in.id] = contract.ReachOf(in.category).Personal()
 	}
 	for _, c := range t.calls {
 		if c.taken && c.of.edit == nil {

@@ -12,7 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -202,7 +203,7 @@ func (a *archive) check(ctx context.Context, file string) {
 	if m.Link != "" {
 		a.answer(ctx, m.Link, "confirm", "")
 		for _, id := range []string{"baker", "tent"} {
-			a.row(ctx, "quinta", id, func(r wedding.Row) bool { return r.State == wedding.StateConfirmed })
+			a.row(ctx, "quinta", id, func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 		}
 	}
 	if m.RefreshToken != "" {

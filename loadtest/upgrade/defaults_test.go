@@ -10,7 +10,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -62,17 +63,17 @@ func (s *fixture) storeOutdatedSupplier(ctx context.Context) {
 		request{http.MethodPost, "/api/channels/supplier:dashboard:" + outdatedSupplier + "/publish", `{"type":"booking.confirmed",
 			"payload":{"coupleId":"` + outdatedWedding + `","ceremonyTime":"2091-08-11T14:00:00Z","venue":"Old Mill"}}`})
 	s.awaitMail(outdatedSupplier, "Old Mill")
-	s.row(ctx, outdatedWedding, outdatedSupplier, func(r wedding.Row) bool { return r.State == wedding.Delivered })
+	s.row(ctx, outdatedWedding, outdatedSupplier, func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	s.call(ctx, http.MethodPost, "/api/channels/couple:updates:"+outdatedWedding+"/publish", `{"type":"timeline.updated","payload":{"venue":"Lighthouse"}}`)
-	s.row(ctx, outdatedWedding, outdatedSupplier, func(r wedding.Row) bool { return r.State == wedding.NotNotified })
+	s.row(ctx, outdatedWedding, outdatedSupplier, func(r messaging.Row) bool { return r.State == tracking.NotNotified })
 }
 
 // checkOutdatedSupplier checks that the upgrade has neither sent nor queued a message for the supplier.
 func (s *fixture) checkOutdatedSupplier(ctx context.Context) {
 	s.t.Helper()
 	s.routed(ctx)
-	s.row(ctx, outdatedWedding, outdatedSupplier, func(r wedding.Row) bool {
-		return r.State == wedding.NotNotified && r.Holds["place"] == "Old Mill"
+	s.row(ctx, outdatedWedding, outdatedSupplier, func(r messaging.Row) bool {
+		return r.State == tracking.NotNotified && r.Holds["place"] == "Old Mill"
 	})
 	if n := s.mailsWith(outdatedSupplier, ""); n > 0 {
 		s.t.Errorf("the upgrade has sent %d mails to %s", n, outdatedSupplier)

@@ -5,7 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // TestDraftsAndWaitingMessagesOutliveTheUpgrade checks that the current program writes a message that a release
@@ -22,7 +23,7 @@ func TestDraftsAndWaitingMessagesOutliveTheUpgrade(t *testing.T) {
 		request{http.MethodPost, "/api/integrations/piper/pause", `{"reason":"upgrade"}`},
 		request{http.MethodPatch, "/api/weddings/moor", `{"place":"Bothy","timeZone":"Europe/London"}`},
 		request{http.MethodPatch, "/api/weddings/moor", `{"place":"Shieling"}`})
-	s.row(ctx, "moor", "piper", func(r wedding.Row) bool { return r.State != wedding.Delivered })
+	s.row(ctx, "moor", "piper", func(r messaging.Row) bool { return r.State != tracking.Delivered })
 	revision := s.field(ctx, "revision", "/api/weddings/moor/draft/items", `{"text":"20:30 Ceilidh - piper"}`)
 	s.routed(ctx)
 	before := s.responses(ctx, "/api/weddings/moor/draft")

@@ -13,7 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -46,7 +47,7 @@ func TestPlanningOutlivesTheUpgrade(t *testing.T) {
 
 	// A change that is one of many is held for 30 seconds.
 	s.agency.send(ctx, request{http.MethodPatch, "/api/weddings/lago?combine=true", `{"place":"Darsena"}`})
-	s.row(ctx, "lago", "foto", func(r wedding.Row) bool { return r.State == wedding.StatePending })
+	s.row(ctx, "lago", "foto", func(r messaging.Row) bool { return r.State == tracking.StatePending })
 	s.routed(ctx)
 	s.stop(ctx)
 	if s.mailsWith("foto", "Darsena") > 0 {
@@ -116,7 +117,7 @@ func (s *season) storeWedding(ctx context.Context) {
 	}
 	s.call(ctx, http.MethodPut, "/api/weddings/lago/schedule/ritratti", `{"title":"Ritratti","after":"ceremony","offset":70,"duration":30,"participants":["foto"]}`)
 	s.awaitMail("foto", "Ritratti")
-	s.row(ctx, "lago", "foto", func(r wedding.Row) bool { return r.State == wedding.Delivered })
+	s.row(ctx, "lago", "foto", func(r messaging.Row) bool { return r.State == tracking.Delivered })
 }
 
 // connectCalendars gives the photographer a feed and a Google calendar.

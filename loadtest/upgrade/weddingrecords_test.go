@@ -13,7 +13,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -34,14 +35,14 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	s.answer(ctx, links["baker"], "confirm", "Três andares")
 	s.answer(ctx, links["band"], "decline", "on tour")
 	s.call(ctx, http.MethodPost, "/api/weddings/quinta/recipients/driver/confirm", `{"comment":"by phone"}`)
-	s.row(ctx, "quinta", "tent", func(r wedding.Row) bool { return !r.NextReminder.IsZero() && !r.AskedAt.IsZero() })
+	s.row(ctx, "quinta", "tent", func(r messaging.Row) bool { return !r.NextReminder.IsZero() && !r.AskedAt.IsZero() })
 	openForm := s.form(ctx, links["tent"]) // the page stays open during the upgrade
 	before := s.responses(ctx, "/api/weddings/quinta", "/api/weddings/ines", "/api/weddings/quinta/participants",
 		"/api/weddings/quinta/recipients", "/api/weddings/quinta/history")
 
 	// The wait for a reminder is a 24th of the time that is left, so about ten seconds.
 	s.invite(ctx, "today", time.Now().Add(4*time.Minute), "usher")
-	s.row(ctx, "today", "usher", func(r wedding.Row) bool { return !r.NextReminder.IsZero() })
+	s.row(ctx, "today", "usher", func(r messaging.Row) bool { return !r.NextReminder.IsZero() })
 	s.stop(ctx)
 	mailed := len(s.linksTo("usher"))
 
@@ -56,13 +57,13 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	s.fetch(ctx, http.DefaultClient, http.MethodPost, links["tent"], openForm)
 	s.answer(ctx, links["band"], "confirm", "the tour is off")
 	for _, id := range []string{"baker", "band", "driver", "tent"} {
-		s.row(ctx, "ines", id, func(r wedding.Row) bool { return r.State == wedding.StateConfirmed })
+		s.row(ctx, "ines", id, func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 	}
 	s.answer(ctx, s.awaitLink("usher", mailed+1), "confirm", "")
-	s.row(ctx, "today", "usher", func(r wedding.Row) bool { return r.State == wedding.StateConfirmed })
+	s.row(ctx, "today", "usher", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 
 	s.call(ctx, http.MethodPatch, "/api/weddings/ines", `{"place":"Adega"}`)
-	s.row(ctx, "quinta", "baker", func(r wedding.Row) bool { return r.State == wedding.Delivered && r.Holds["place"] == "Adega" })
+	s.row(ctx, "quinta", "baker", func(r messaging.Row) bool { return r.State == tracking.Delivered && r.Holds["place"] == "Adega" })
 	s.stop(ctx)
 }
 
@@ -78,7 +79,7 @@ func (s *fixture) invite(ctx context.Context, id string, start time.Time, partic
 	links := map[string]string{}
 	for _, p := range participants {
 		links[p] = s.awaitLink(p, 1)
-		s.row(ctx, id, p, func(r wedding.Row) bool { return r.State == wedding.Delivered })
+		s.row(ctx, id, p, func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	}
 	return links
 }
@@ -148,12 +149,12 @@ func (s *fixture) answer(ctx context.Context, link, button, comment string) {
 }
 
 // row waits until a participant's row satisfies wanted.
-func (p *place) row(ctx context.Context, id, participant string, wanted func(wedding.Row) bool) {
+func (p *place) row(ctx context.Context, id, participant string, wanted func(messaging.Row) bool) {
 	p.t.Helper()
 	testkit.Eventually(p.t, "the row of "+participant+" in "+id, func() (string, bool) {
-		var rows struct{ Items []wedding.Row }
+		var rows struct{ Items []messaging.Row }
 		err := p.api.Call(ctx, http.MethodGet, "/api/weddings/"+id+"/recipients", nil, &rows)
-		return fmt.Sprintf("%+v, %v", rows, err), slices.ContainsFunc(rows.Items, func(r wedding.Row) bool { return r.ID == participant && wanted(r) })
+		return fmt.Sprintf("%+v, %v", rows, err), slices.ContainsFunc(rows.Items, func(r messaging.Row) bool { return r.ID == participant && wanted(r) })
 	})
 }
 
@@ -187,7 +188,7 @@ func (c *cluster) checkWeddings(ctx context.Context, round string) {
 		for _, node := range c.nodes {
 			node.await(ctx, "/api/weddings/"+id, start, "Teahouse")
 			node.await(ctx, "/api/weddings?name=mei", id)
-			node.row(ctx, id, "chef", func(r wedding.Row) bool { return r.State == wedding.StateConfirmed })
+			node.row(ctx, id, "chef", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 		}
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -164,7 +165,7 @@ func freeRange(t *testing.T, lowest, n int) int {
 // externalVendors returns the vendors that are systems outside wedsync.
 func externalVendors(t *testing.T) []string {
 	t.Helper()
-	return slices.DeleteFunc(adapter.Vendors(), func(vendor string) bool {
+	return slices.DeleteFunc(contract.Vendors(), func(vendor string) bool {
 		a, err := adapter.Lookup(vendor)
 		if err != nil {
 			t.Fatal(err)

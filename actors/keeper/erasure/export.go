@@ -3,7 +3,7 @@ package erasure
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 )
@@ -90,5 +90,5 @@ func (x exporter) hidesContent(d *event.Delivery) bool {
 	if len(d.Digest) > 1 || event.IsPlannerChannel(d.Channel) || !x.Custody.HasIntegration(d.Integration) {
 		return true
 	}
-	return adapter.ReachOf(d.Category).Personal() && !slices.ContainsFunc(x.All, func(who *event.DataSubject) bool { return who.In(d.Recipient) })
+	return contract.ReachOf(d.Category).Personal() && !slices.ContainsFunc(x.All, func(who *event.DataSubject) bool { return who.In(d.Recipient) })
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/index"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 func TestAnOwnersQueryLooksOnlyAtItsWeddings(t *testing.T) {
@@ -37,7 +38,7 @@ func TestAnOwnersQueryLooksOnlyAtItsWeddings(t *testing.T) {
 		}
 	}
 	index.ChangeEntry(x, "w2", nil)
-	if n := x.Candidates(wedding.Query{Owner: wedding.Owner{"coupleId": "c1"}}); n != 1 {
+	if n := x.Candidates(wedding.Query{Owner: facts.Owner{"coupleId": "c1"}}); n != 1 {
 		t.Errorf("%d candidates after a removal, want 1", n)
 	}
 }

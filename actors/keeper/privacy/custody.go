@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
@@ -56,7 +56,7 @@ func (c Custody) HasDelivery(d *event.Delivery) bool {
 	sender := ""
 	if d.Integration == "" { // it stands for a change of the stored wedding
 		sender = c.s.Weddings.Index.AgencyOf(d.WeddingID)
-	} else if adapter.ReachOf(d.Category).Personal() {
+	} else if contract.ReachOf(d.Category).Personal() {
 		sender = d.Agency
 	}
 	return c.custodian(d.Channel, d.WeddingID, sender) == c.agency

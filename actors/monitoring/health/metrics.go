@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -38,7 +38,7 @@ func (s *Service) Collect(out chan<- prometheus.Metric) {
 		late[health.Vendor] += health.Late
 		states[[2]string{health.Vendor, string(health.State)}]++
 	}
-	for _, vendor := range adapter.Vendors() { // report zeros too, because Prometheus rules add this to other per-vendor series
+	for _, vendor := range contract.Vendors() { // report zeros too, because Prometheus rules add this to other per-vendor series
 		out <- prometheus.MustNewConstMetric(lateCount, prometheus.GaugeValue, float64(late[vendor]), vendor)
 	}
 	for key, n := range states {

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/clock"
@@ -114,7 +115,7 @@ type Viewer struct {
 	// the vendors' error budgets.
 	Manages      func(*event.Integration) bool
 	Integrations []string                  // if Manages is set, at least the IDs that it accepts
-	Owner        wedding.Owner             // whose private weddings to look up
+	Owner        facts.Owner               // whose private weddings to look up
 	Sees         func(*wedding.Entry) bool // nil if the viewer sees all weddings
 }
 
@@ -200,7 +201,7 @@ func (x *Finder) waits(ctx context.Context, v Viewer) (waits []alerts.Wait) {
 		}
 		wait := alerts.Wait{Integration: p.Integration, Wedding: p.WeddingID}
 		if e := x.WeddingOf(v, p); e != nil {
-			wait.Wedding = wedding.PublicID(e.ID)
+			wait.Wedding = facts.PublicID(e.ID)
 			wait.Day, _ = event.ReadMoment(e.Start) // an unknown start is the zero Moment
 		}
 		waits = append(waits, wait)

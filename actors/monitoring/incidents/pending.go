@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Pending is a pending delivery.
@@ -97,10 +98,10 @@ func (x *Finder) ReadPending(ctx context.Context, least time.Duration) (found []
 // WeddingOf returns the index entry of a pending delivery's wedding, or nil if the viewer can see none.
 func (x *Finder) WeddingOf(v Viewer, p *Pending) *wedding.Entry {
 	var ids []string
-	if id := p.WeddingID; id != "" && id == wedding.PublicID(id) {
-		ids = append(ids, id, wedding.PrivateID(id, v.Owner))
+	if id := p.WeddingID; id != "" && id == facts.PublicID(id) {
+		ids = append(ids, id, facts.PrivateID(id, v.Owner))
 		if e, ok := x.cfg.Integrations.Lookup(p.Integration); ok {
-			ids = append(ids, wedding.PrivateID(id, e.Integration.Principal()))
+			ids = append(ids, facts.PrivateID(id, e.Integration.Principal()))
 		}
 	}
 	if p.record != "" {

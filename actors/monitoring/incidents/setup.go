@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
@@ -62,8 +63,8 @@ func (x *Finder) messagingAgencies(ctx context.Context, f *alerts.Facts) (agenci
 // getsMessages reports whether an owner, in the form of [wedding.Owner.String], is a supplier with an address.
 func (x *Finder) getsMessages(owner string) bool {
 	for variable := range strings.SplitSeq(owner, ",") {
-		if id, ok := strings.CutPrefix(variable, wedding.SupplierVar+"="); ok {
-			return x.cfg.Setup.ReachesPerson(wedding.Owner{wedding.SupplierVar: id})
+		if id, ok := strings.CutPrefix(variable, facts.SupplierVar+"="); ok {
+			return x.cfg.Setup.ReachesPerson(facts.Owner{facts.SupplierVar: id})
 		}
 	}
 	return false

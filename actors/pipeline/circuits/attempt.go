@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery/callhook"
 	"github.com/wedsync/wedsync/actors/delivery/circuit"
 	"github.com/wedsync/wedsync/actors/event"
@@ -36,7 +36,7 @@ func (a Account) Begin(ctx context.Context, d *event.Delivery) (context.Context,
 	}
 	party := cmp.Or(event.TenantOf(a.user.Owner), a.user.ID) + "\x00" + d.Recipient
 	t := &Attempt{account: a, who: circuit.Sender{Integration: a.userHash, Party: hash(party)}}
-	t.personal = adapter.ReachOf(d.Category).Personal()
+	t.personal = contract.ReachOf(d.Category).Personal()
 	return callhook.WithGuard(ctx, t.allow), t
 }
 
@@ -74,11 +74,11 @@ func (a Account) settledState(ctx context.Context) circuit.State {
 }
 
 // Finish passes the verdict to the breaker. responded reports whether it is based on the vendor's response to this attempt.
-func (t *Attempt) Finish(ctx context.Context, conn adapter.Connection, v adapter.Verdict, responded bool) {
+func (t *Attempt) Finish(ctx context.Context, conn contract.Connection, v contract.Verdict, responded bool) {
 	if !t.HasAccount() {
 		return
 	}
-	if v.Kind == adapter.KindDelivered {
+	if v.Kind == contract.KindDelivered {
 		t.record(ctx, func(state circuit.State) (circuit.State, bool) { return state.Deliver(t.before) })
 		return
 	}

@@ -1,7 +1,7 @@
 package circuits
 
 import (
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery/circuit"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -12,14 +12,14 @@ import (
 // blamer is a connection that can determine whom a response blames. Both methods report false if that is unclear.
 type blamer interface {
 	// BlamesAccount reports whether the response cannot depend on the recipient or the text.
-	BlamesAccount(v adapter.Verdict) bool
+	BlamesAccount(v contract.Verdict) bool
 	// BlamesAddress reports whether the response concerns only its recipient.
-	BlamesAddress(v adapter.Verdict) bool
+	BlamesAddress(v contract.Verdict) bool
 }
 
 // accountFailure returns the class of a failure that may belong to the account, and "" for any other verdict.
-func accountFailure(conn adapter.Connection, v adapter.Verdict, responded bool) circuit.Class {
-	blamed := v.Kind == adapter.KindPause
+func accountFailure(conn contract.Connection, v contract.Verdict, responded bool) circuit.Class {
+	blamed := v.Kind == contract.KindPause
 	if b, ok := conn.(blamer); ok && responded {
 		blamed = b.BlamesAccount(v)
 	}
@@ -28,7 +28,7 @@ func accountFailure(conn adapter.Connection, v adapter.Verdict, responded bool) 
 		return circuit.Throttled
 	case v.Reason == event.ReasonMisconfigured: // the invalid field may be one message's
 		return ""
-	case blamed && v.Kind == adapter.KindPause:
+	case blamed && v.Kind == contract.KindPause:
 		return circuit.Denied
 	case blamed, v.Fault:
 		return circuit.Fault
@@ -37,9 +37,9 @@ func accountFailure(conn adapter.Connection, v adapter.Verdict, responded bool) 
 }
 
 // isUnclear reports whether a response refuses a message to a person, and blames neither the address nor the server.
-func isUnclear(conn adapter.Connection, v adapter.Verdict) bool {
+func isUnclear(conn contract.Connection, v contract.Verdict) bool {
 	switch {
-	case v.Kind == adapter.KindDelivered, v.Kind == adapter.KindInstead, v.Fault:
+	case v.Kind == contract.KindDelivered, v.Kind == contract.KindInstead, v.Fault:
 		return false
 	case v.Reason == event.ReasonOptedOut, v.Reason == event.ReasonUnsupported:
 		return false

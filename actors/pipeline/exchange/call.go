@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery/callhook"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -15,11 +15,11 @@ import (
 const reasonWithheld = "withheld"
 
 // call makes the call and lets the adapter classify the response. A panic dead-letters only this delivery.
-func (s *Service) call(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (status int, verdict adapter.Verdict) {
+func (s *Service) call(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration) (status int, verdict contract.Verdict) {
 	var err error
 	defer func() {
 		if err != nil {
-			verdict = adapter.Verdict{Kind: adapter.KindDead, Reason: routing.Reason(err), Detail: err.Error()}
+			verdict = contract.Verdict{Kind: contract.KindDead, Reason: routing.Reason(err), Detail: err.Error()}
 		}
 	}()
 	defer routing.Recovered(&err)
@@ -29,28 +29,28 @@ func (s *Service) call(ctx context.Context, conn adapter.Connection, d *event.De
 		return 0, verdict
 	}
 	if of := s.foreignChannelOwner(d, call); of != "" {
-		return 0, adapter.Verdict{Kind: adapter.KindDead, Reason: event.ReasonOther, Detail: call.Event.Channel + " belongs to " + of}
+		return 0, contract.Verdict{Kind: contract.KindDead, Reason: event.ReasonOther, Detail: call.Event.Channel + " belongs to " + of}
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if callhook.Check(ctx) != nil {
-		return 0, adapter.Verdict{Reason: reasonWithheld}
+		return 0, contract.Verdict{Reason: reasonWithheld}
 	}
 	defer s.storeRenewed(ctx, d.Integration, conn)
-	answer := adapter.Exchange(ctx, conn, call, now, s.Do)
+	answer := contract.Exchange(ctx, conn, call, now, s.Do)
 	if errors.Is(answer.Err, callhook.ErrWithheld) {
-		return 0, adapter.Verdict{Reason: reasonWithheld}
+		return 0, contract.Verdict{Reason: reasonWithheld}
 	}
 	status = answer.Status
 	verdict = conn.Classify(d, answer)
-	if answer.Err != nil && verdict.Kind != adapter.KindDelivered {
+	if answer.Err != nil && verdict.Kind != contract.KindDelivered {
 		verdict = noResponseVerdict(verdict, answer.Err)
 	}
 	return status, retryOnClockSkew(verdict, answer, now)
 }
 
 // buildCall returns the call for a delivery. A mail for an agency has its name as the sender, and its reply address unless it has its own.
-func (s *Service) buildCall(conn adapter.Connection, d *event.Delivery, now time.Time) (*event.Call, error) {
+func (s *Service) buildCall(conn contract.Connection, d *event.Delivery, now time.Time) (*event.Call, error) {
 	if d.Agency == "" || d.Category != event.EmailService {
 		return conn.Call(d, now)
 	}

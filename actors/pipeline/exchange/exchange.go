@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
@@ -41,7 +42,7 @@ type Service struct {
 
 // Prepare returns the connection for one attempt of a delivery from the log. A system that keeps a record receives the wedding as
 // it is now, and values identifies that state. retry means that the delivery has had an earlier attempt.
-func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) (_ adapter.Connection, values string) {
+func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) (_ contract.Connection, values string) {
 	if writer := s.Records.Prepare(ctx, conn, d, retry); writer != nil {
 		values = writer.Values()
 		return writer, values
@@ -50,7 +51,7 @@ func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event
 }
 
 // Deliver makes an attempt with the result of Prepare, and fills in a. The caller must then free its call slot.
-func (s *Service) Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration, a *Result) {
+func (s *Service) Deliver(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration, a *Result) {
 	a.Attempt, a.Verdict, a.Heard = s.attempt(ctx, conn, d, timeout)
 	if writer, ok := conn.(*records.Attempt); ok {
 		a.Told.Written = writer.Written()
@@ -62,7 +63,7 @@ func (s *Service) Deliver(ctx context.Context, conn adapter.Connection, d *event
 
 // transcribe returns the text of a message to a person. It returns nil during an upgrade, because an older node's erasure
 // would miss the text.
-func (s *Service) transcribe(ctx context.Context, conn adapter.Connection, d *event.Delivery) *event.Transcript {
+func (s *Service) transcribe(ctx context.Context, conn contract.Connection, d *event.Delivery) *event.Transcript {
 	t := adapter.Transcribe(conn, d)
 	if t == nil {
 		return nil
@@ -77,13 +78,13 @@ func (s *Service) transcribe(ctx context.Context, conn adapter.Connection, d *ev
 
 // Attempt makes one call and returns the attempt and its verdict. heard reports whether the result says anything
 // about the vendor's health: either the vendor responded, or the lack of a response is its fault.
-func (s *Service) Attempt(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ adapter.Verdict, heard bool) {
+func (s *Service) Attempt(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ contract.Verdict, heard bool) {
 	var a Result
 	s.Deliver(ctx, conn, d, timeout, &a)
 	return a.Attempt, a.Verdict, a.Heard
 }
 
-func (s *Service) attempt(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ adapter.Verdict, heard bool) {
+func (s *Service) attempt(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ contract.Verdict, heard bool) {
 	attempt := event.Attempt{StartedAt: s.Now().UTC()}
 	d, unsent := s.Composer.Screen(ctx, d)
 	if unsent != nil {

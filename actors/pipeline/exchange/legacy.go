@@ -4,15 +4,15 @@ import (
 	"context"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 )
 
 const renewedTimeout = 10 * time.Second
 
 // storeRenewed stores the secrets that an adapter outside wedsync has renewed, even if ctx is done. The registry keeps the
 // tokens of the built-in adapters.
-func (s *Service) storeRenewed(ctx context.Context, id string, conn adapter.Connection) {
-	renewer, ok := conn.(adapter.Renewer)
+func (s *Service) storeRenewed(ctx context.Context, id string, conn contract.Connection) {
+	renewer, ok := conn.(contract.Renewer)
 	if !ok {
 		return
 	}

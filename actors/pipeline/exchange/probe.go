@@ -5,14 +5,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
 // Probe checks the health of a vendor, and lets the adapter classify the response. A panic counts as a failed probe.
 // The caller must then free its call slot.
-func (s *Service) Probe(ctx context.Context, id string, prober adapter.Prober, conn adapter.Connection) (outcome event.Probe) {
+func (s *Service) Probe(ctx context.Context, id string, prober contract.Prober, conn contract.Connection) (outcome event.Probe) {
 	outcome.At = s.Now().UTC()
 	begun := time.Now()
 	var err error
@@ -31,12 +31,12 @@ func (s *Service) Probe(ctx context.Context, id string, prober adapter.Prober, c
 		return outcome
 	}
 	defer s.storeRenewed(ctx, id, conn)
-	answer := adapter.Exchange(ctx, conn, call, now, s.Do)
+	answer := contract.Exchange(ctx, conn, call, now, s.Do)
 	verdict := conn.Classify(nil, answer)
 	if answer.Err != nil {
 		verdict = noResponseVerdict(verdict, answer.Err)
 	}
-	outcome.OK = verdict.Kind == adapter.KindDelivered
+	outcome.OK = verdict.Kind == contract.KindDelivered
 	if !outcome.OK {
 		outcome.Reason = strings.TrimSuffix(verdict.Reason+": "+verdict.Detail, ": ")
 	}

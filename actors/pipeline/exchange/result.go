@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -19,7 +19,7 @@ import (
 // Result is the result of one attempt.
 type Result struct {
 	Attempt event.Attempt
-	Verdict adapter.Verdict
+	Verdict contract.Verdict
 	Heard   bool                  // the result says something about the vendor's health
 	Blocked error                 // see BlameNode
 	Shared  *circuits.Attempt     // what the breaker of a shared account made of the result
@@ -32,7 +32,7 @@ type Result struct {
 // Skipped reports whether the adapter has found nothing to send. That is no failure.
 func (a *Result) Skipped() bool {
 	reasons := []string{event.ReasonUnsupported, event.ReasonSuperseded, record.ReasonNotLinked}
-	return a.Verdict.Kind == adapter.KindDead && slices.Contains(reasons, a.Verdict.Reason)
+	return a.Verdict.Kind == contract.KindDead && slices.Contains(reasons, a.Verdict.Reason)
 }
 
 // BlameNode notes that the attempt has failed because of this node's network, so it says nothing about the vendor.
@@ -49,7 +49,7 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 	if a.Skipped() {
 		return s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) error { return s.Weddings.Refused(ctx, d) })
 	}
-	delivered := a.Verdict.Kind == adapter.KindDelivered
+	delivered := a.Verdict.Kind == contract.KindDelivered
 	if a.Blocked == nil {
 		s.Live.Attempted(d.Vendor, d.Integration, delivered)
 	}

@@ -1,7 +1,7 @@
 package exchange
 
 import (
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
 )
@@ -17,16 +17,16 @@ func WithTraceParent(span tracing.Span, d *event.Delivery) *event.Delivery {
 }
 
 // TraceAttempt adds the delivery's attributes and the verdict to the span of an attempt.
-func TraceAttempt(span tracing.Span, d *event.Delivery, number int, v adapter.Verdict) {
+func TraceAttempt(span tracing.Span, d *event.Delivery, number int, v contract.Verdict) {
 	span.Set(tracing.EventID.String(d.EventID), tracing.EventType.String(d.EventType), tracing.Channel.String(d.Channel),
 		tracing.DeliveryID.String(d.ID), tracing.Integration.String(d.Integration), tracing.Vendor.String(d.Vendor), tracing.Attempt.Int(number))
 	traceVerdict(span, v)
 }
 
 // traceVerdict adds the verdict to a span. It omits the vendor's error message, which may echo the payload.
-func traceVerdict(span tracing.Span, v adapter.Verdict) {
+func traceVerdict(span tracing.Span, v contract.Verdict) {
 	span.Set(tracing.Verdict.String(v.Kind.String()))
-	if v.Kind != adapter.KindDelivered {
+	if v.Kind != contract.KindDelivered {
 		span.Set(tracing.ErrorType.String(v.Reason))
 		span.Fail(v.Reason)
 	}

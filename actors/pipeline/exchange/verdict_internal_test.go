@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -15,9 +15,9 @@ import (
 func TestAuthFailureIsRetriedIfClockIsWrong(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2027, 6, 12, 14, 0, 0, 0, time.UTC)
-	pause := adapter.Verdict{Kind: adapter.KindPause, Reason: "http_401", Detail: "message timestamp too new"}
+	pause := contract.Verdict{Kind: contract.KindPause, Reason: "http_401", Detail: "message timestamp too new"}
 	for name, c := range map[string]struct {
-		said   adapter.Verdict
+		said   contract.Verdict
 		status int
 		date   string
 		detail string // empty if the adapter's verdict stands
@@ -27,14 +27,14 @@ func TestAuthFailureIsRetriedIfClockIsWrong(t *testing.T) {
 		"about right":   {pause, 401, now.Add(-119 * time.Second).Format(http.TimeFormat), ""},
 		"no date":       {pause, 401, "", ""},
 		"moved":         {pause, 308, now.Add(-time.Hour).Format(http.TimeFormat), ""},
-		"not a refusal": {adapter.Verdict{Kind: adapter.KindDead, Reason: "http_422"}, 422, now.Add(-time.Hour).Format(http.TimeFormat), ""},
+		"not a refusal": {contract.Verdict{Kind: contract.KindDead, Reason: "http_422"}, 422, now.Add(-time.Hour).Format(http.TimeFormat), ""},
 	} {
 		got := retryOnClockSkew(c.said, &event.Answer{Status: c.status, Header: http.Header{"Date": {c.date}}}, now)
 		if c.detail == "" {
 			if !reflect.DeepEqual(got, c.said) {
 				t.Errorf("%s: %+v, want %+v", name, got, c.said)
 			}
-		} else if got.Kind != adapter.KindRetry || !got.Fault || got.Reason != event.ReasonClock || !strings.Contains(got.Detail, c.detail) {
+		} else if got.Kind != contract.KindRetry || !got.Fault || got.Reason != event.ReasonClock || !strings.Contains(got.Detail, c.detail) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -3,7 +3,7 @@ package exchange
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
@@ -24,9 +24,9 @@ func (w Write) Judge(a *Result) {
 	refused := slices.Contains(recordRefusals, a.Verdict.Reason) || a.Verdict.Reason == "http_403" && !w.OneURL
 	switch v := &a.Verdict; {
 	case v.Reason == record.ReasonAbsent && w.BelievesAbsence:
-		*v = adapter.Verdict{Kind: adapter.KindDelivered}
+		*v = contract.Verdict{Kind: contract.KindDelivered}
 		a.Attempt.Verdict, a.Attempt.Reason, a.Attempt.Detail = v.Kind.String(), "", ""
-	case refused && (v.Kind == adapter.KindDead || !w.RefusesAll):
+	case refused && (v.Kind == contract.KindDead || !w.RefusesAll):
 		a.Shared.Refused, v.Fault = true, false
 	}
 }

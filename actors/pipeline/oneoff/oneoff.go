@@ -43,7 +43,7 @@ type Sender struct {
 	Accounts *quota.Accounts
 	Timeout  time.Duration // timeout of a call, unless the integration sets one
 	// Exchange makes one call and classifies the response.
-	Exchange func(context.Context, adapter.Connection, *event.Delivery, time.Duration) (event.Attempt, adapter.Verdict, bool)
+	Exchange func(context.Context, contract.Connection, *event.Delivery, time.Duration) (event.Attempt, contract.Verdict, bool)
 	// AwaitSlot takes a call slot under a unique ID, or returns false when ctx is done. ReleaseSlot frees the slot.
 	AwaitSlot   func(ctx context.Context, tenant, id string) (bool, error)
 	ReleaseSlot func(id string)
@@ -110,13 +110,13 @@ func (s *Sender) TellTo(ctx context.Context, entry *registry.Entry, ev event.Eve
 
 // admitTest applies the limits on a test. If it returns neither a refusal nor an error, the caller holds a call slot
 // under the delivery's ID. A test that is not admitted is not charged.
-func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.Delivery) (refusal *adapter.Verdict, err error) {
+func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.Delivery) (refusal *contract.Verdict, err error) {
 	account := quota.AccountOf(s.Registry, in)
 	if account != nil && in.Disabled {
-		return &adapter.Verdict{Kind: adapter.KindPause, Reason: event.ReasonDisabled, Detail: "a disabled integration cannot use a shared account; enable it first"}, nil
+		return &contract.Verdict{Kind: contract.KindPause, Reason: event.ReasonDisabled, Detail: "a disabled integration cannot use a shared account; enable it first"}, nil
 	}
 	if stopped := quota.AccountStopped(account); stopped != nil {
-		return &adapter.Verdict{Kind: adapter.KindPause, Reason: reasonAccountStopped, Detail: stopped.Error()}, nil //nolint:nilerr // reported as a refusal
+		return &contract.Verdict{Kind: contract.KindPause, Reason: reasonAccountStopped, Detail: stopped.Error()}, nil //nolint:nilerr // reported as a refusal
 	}
 	limited := !isSignInCode(in, d)
 	if limited && account != nil && account.Limits.PerSecond > 0 {
@@ -129,7 +129,7 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.
 		}
 		if wait > maxTestWait {
 			detail := fmt.Sprintf("the shared account %s has reached its rate limit; try again in %v", account.ID, wait.Round(time.Second))
-			return &adapter.Verdict{Kind: adapter.KindRetry, Reason: reasonAccountRate, Detail: detail}, nil
+			return &contract.Verdict{Kind: contract.KindRetry, Reason: reasonAccountRate, Detail: detail}, nil
 		}
 		if !backoff.Sleep(ctx, wait) {
 			return nil, ctx.Err()
@@ -138,7 +138,7 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.
 	waiting, cancel := context.WithTimeout(ctx, maxTestWait)
 	defer cancel()
 	if ok, err := s.AwaitSlot(waiting, in.Tenant(), d.ID); !ok {
-		return &adapter.Verdict{Kind: adapter.KindRetry, Reason: reasonNoSlot, Detail: "the node has no free call slot; try again"}, err
+		return &contract.Verdict{Kind: contract.KindRetry, Reason: reasonNoSlot, Detail: "the node has no free call slot; try again"}, err
 	}
 	if err = s.Accounts.ChargeTest(ctx, in, false); err == nil && limited {
 		err = s.Accounts.ChargeCeiling(ctx, in, &event.Delivery{ID: d.ID})
@@ -147,7 +147,7 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.
 		s.ReleaseSlot(d.ID)
 	}
 	if reached, ok := errors.AsType[*quota.CeilingError](err); ok {
-		return &adapter.Verdict{Kind: adapter.KindRetry, Reason: event.ReasonCeiling, Detail: reached.Error()}, nil
+		return &contract.Verdict{Kind: contract.KindRetry, Reason: event.ReasonCeiling, Detail: reached.Error()}, nil
 	}
 	return nil, err
 }
@@ -175,7 +175,7 @@ func addressToOwner(ev *event.Event, owner map[string]string) {
 	ev.Payload, _ = json.Marshal(payload) // cannot fail: the value was decoded from JSON
 }
 
-func sampleOf(vendor adapter.Description, eventType string) (event.Event, error) {
+func sampleOf(vendor contract.Description, eventType string) (event.Event, error) {
 	if vendor.Internal {
 		return event.Event{}, fmt.Errorf("%w: %s publishes to a wedsync channel, where users would see the sample; use a preview instead", contract.ErrUntestable, vendor.Vendor)
 	}
@@ -232,7 +232,7 @@ func (s *Sender) sendNow(ctx context.Context, match registry.Match, d *event.Del
 	}
 	timeout := cmp.Or(time.Duration(match.Entry.Integration.Limits.Timeout), s.Timeout)
 	attempt, verdict := s.call(ctx, conn, d, timeout)
-	if verdict.Kind != adapter.KindDelivered {
+	if verdict.Kind != contract.KindDelivered {
 		return fmt.Errorf("%s: %s", attempt.Reason, attempt.Detail)
 	}
 	return nil
@@ -242,13 +242,13 @@ func (s *Sender) sendNow(ctx context.Context, match registry.Match, d *event.Del
 const maxReplacements = 2
 
 // call sends a delivery, and then any replacement that the adapter returns. It returns the last attempt.
-func (s *Sender) call(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (event.Attempt, adapter.Verdict) {
+func (s *Sender) call(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration) (event.Attempt, contract.Verdict) {
 	attempt, verdict, _ := s.Exchange(ctx, conn, d, timeout)
-	for i := 0; i < maxReplacements && verdict.Kind == adapter.KindInstead; i++ {
+	for i := 0; i < maxReplacements && verdict.Kind == contract.KindInstead; i++ {
 		refusal := verdict
 		d.Body = refusal.Instead
 		attempt, verdict, _ = s.Exchange(ctx, conn, d, timeout)
-		if verdict.Kind == adapter.KindDelivered {
+		if verdict.Kind == contract.KindDelivered {
 			attempt.Detail = "sent in another form after " + refusal.Reason + ": " + refusal.Detail
 		}
 	}

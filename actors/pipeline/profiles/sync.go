@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
@@ -130,7 +131,7 @@ type request struct {
 	syncID string
 	now    time.Time
 	entry  *registry.Entry
-	keeper adapter.ProfileKeeper
+	keeper contract.ProfileKeeper
 }
 
 func (q *request) connect(id string) error {
@@ -148,7 +149,7 @@ func (q *request) connect(id string) error {
 	if err != nil {
 		return err
 	}
-	q.entry, q.keeper = entry, conn.(adapter.ProfileKeeper) //nolint:errcheck // the adapter declares profile support, and a test verifies that
+	q.entry, q.keeper = entry, conn.(contract.ProfileKeeper) //nolint:errcheck // the adapter declares profile support, and a test verifies that
 	return nil
 }
 

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/event/origin"
@@ -25,28 +25,28 @@ import (
 
 // referenceVerifier is a connection that signs the references that it sends.
 type referenceVerifier interface {
-	VerifyReference(integration string, ref *adapter.Reference) (unmapped, ok bool)
+	VerifyReference(integration string, ref *contract.Reference) (unmapped, ok bool)
 }
 
 // signatureChecker is a referenceVerifier that can insist on a signature with a known key.
 type signatureChecker interface {
-	Signed(integration string, ref *adapter.Reference) (unmapped, ok bool)
+	Signed(integration string, ref *contract.Reference) (unmapped, ok bool)
 }
 
 // referenceProver is a connection whose references name their integration, and must be signed.
 type referenceProver interface {
-	ProveReference(ref *adapter.Reference) (unmapped, addressed, ok bool)
+	ProveReference(ref *contract.Reference) (unmapped, addressed, ok bool)
 }
 
 // failure is a vendor's report, with what is known about its delivery.
 type failure struct {
 	receipt   *event.Receipt
-	ref       *adapter.Reference
+	ref       *contract.Reference
 	entry     *registry.Entry // the integration that sent the message
 	unmapped  bool
 	addressed bool // the reference proves that the delivery named ref.Recipient
 	listed    bool // the delivery went to the default recipients, and the report must be about one of them
-	verdict   adapter.Verdict
+	verdict   contract.Verdict
 }
 
 // isAbout reports whether the report names a recipient.
@@ -54,22 +54,22 @@ func (f *failure) isAbout(recipient string) bool { return address.Same(recipient
 
 // classify sets the verdict on the report. It may depend on the body of d.
 func (f *failure) classify(d *event.Delivery) {
-	f.verdict = adapter.Verdict{Kind: adapter.KindRetry, Reason: d.Failed.Code}
+	f.verdict = contract.Verdict{Kind: contract.KindRetry, Reason: d.Failed.Code}
 	conn, _ := f.entry.Connection() // a misconfigured integration classifies nothing
-	if reporter, ok := conn.(adapter.Reporter); ok {
+	if reporter, ok := conn.(contract.Reporter); ok {
 		f.verdict = reporter.ClassifyLater(d, d.Failed)
 	}
 }
 
 // HandleLateFailure records and requeues a delivery that the vendor reported as failed. If the delivery cannot be identified,
 // only the receipt records the failure.
-func (s *Service) HandleLateFailure(ctx context.Context, r *event.Receipt, ref *adapter.Reference) error {
+func (s *Service) HandleLateFailure(ctx context.Context, r *event.Receipt, ref *contract.Reference) error {
 	receiver, ok := s.Registry.Lookup(r.Integration)
 	if !ok || len(ref.Events) == 0 {
 		return nil
 	}
 	conn, err := receiver.Connection()
-	if _, acts := conn.(adapter.Reporter); err != nil || !acts {
+	if _, acts := conn.(contract.Reporter); err != nil || !acts {
 		return nil
 	}
 	ev, err := s.Journal.EventAt(ctx, ref.Events[len(ref.Events)-1])
@@ -154,7 +154,7 @@ func (s *Service) logLost(r *event.Receipt, why string) {
 }
 
 // findSender finds the integration that sent a message. The reports about all who share an account arrive at one URL.
-func (s *Service) findSender(f *failure, receiver *registry.Entry, conn adapter.Connection, ev *event.Event) (found bool) {
+func (s *Service) findSender(f *failure, receiver *registry.Entry, conn contract.Connection, ev *event.Event) (found bool) {
 	if prover, ok := conn.(referenceProver); ok {
 		if f.entry, found = s.Registry.Lookup(f.ref.Integration); found {
 			f.unmapped, f.addressed, found = prover.ProveReference(f.ref)
@@ -295,7 +295,7 @@ func (s *Service) requeueFailed(ctx context.Context, f *failure, r keeper.Routed
 		err = s.Composer.Render(ctx, d)
 	}
 	f.classify(d)
-	if f.verdict.Kind == adapter.KindDead { // nothing is sent, so quiet hours need not delay the next method
+	if f.verdict.Kind == contract.KindDead { // nothing is sent, so quiet hours need not delay the next method
 		d.Critical, d.Quiet = true, nil
 	} else {
 		d.Replay++ // the resend needs a result of its own

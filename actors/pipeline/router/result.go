@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -20,11 +20,11 @@ type Result struct {
 	Queued     bool // see keeper.Routing
 	router     *Router
 	span       tracing.Span
-	statement  *facts.Statement  // nil if the event is not about a wedding
-	routed     []keeper.Routed   // all deliveries but those to another owner's integrations
-	unprepared []timed           // see Prepare
-	receipt    *event.Receipt    // set if the event reports the status of an earlier delivery
-	reference  adapter.Reference // identifies that delivery
+	statement  *facts.Statement   // nil if the event is not about a wedding
+	routed     []keeper.Routed    // all deliveries but those to another owner's integrations
+	unprepared []timed            // see Prepare
+	receipt    *event.Receipt     // set if the event reports the status of an earlier delivery
+	reference  contract.Reference // identifies that delivery
 }
 
 // Empty reports whether there is nothing to store.

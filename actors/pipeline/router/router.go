@@ -5,7 +5,7 @@ package router
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
@@ -26,7 +26,7 @@ type Router struct {
 	// Routes reports whether this node has yet to route an event.
 	Routes func(*event.Event) bool
 	// LateFailure handles a vendor's report that a delivery failed after it was accepted.
-	LateFailure func(context.Context, *event.Receipt, *adapter.Reference) error
+	LateFailure func(context.Context, *event.Receipt, *contract.Reference) error
 
 	changes changes
 }

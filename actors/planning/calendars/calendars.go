@@ -8,7 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/gcal"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/planning/records"
@@ -26,19 +27,19 @@ const (
 // Service serves all calendars. Its methods may be called concurrently.
 type Service struct {
 	*keeper.Service
-	Do adapter.Doer
+	Do contract.Doer
 	// Deliver sends an event from the log to one integration.
 	Deliver func(ctx context.Context, id string, ev *event.Event) (*event.Delivery, error)
 }
 
 // callable returns an integration's connection if that is a calendar and is not disabled or misconfigured.
-func (s *Service) callable(id string) (adapter.Calendar, bool) {
+func (s *Service) callable(id string) (contract.Calendar, bool) {
 	entry, ok := s.Registry.Lookup(id)
 	if !ok || entry.Integration.Disabled {
 		return nil, false
 	}
 	conn, _ := entry.Callable()
-	calendar, ok := conn.(adapter.Calendar)
+	calendar, ok := conn.(contract.Calendar)
 	return calendar, ok
 }
 
@@ -64,7 +65,7 @@ func (s *Service) remove(ctx context.Context, id string, keys []string) error {
 	}
 	now := s.Now().UTC()
 	ev := &event.Event{
-		V: event.Version, ID: rand.Text(), Channel: event.CalendarsChannel, Type: adapter.TypeCalendarErased,
+		V: event.Version, ID: rand.Text(), Channel: event.CalendarsChannel, Type: gcal.TypeErased,
 		Source: event.SystemSource, OccurredAt: now, AcceptedAt: now,
 	}
 	var err error
@@ -108,7 +109,7 @@ func (s *Service) check(ctx context.Context, id string) error {
 	pause := event.Pause{Reason: v.Reason + ": " + v.Detail, By: event.PausedBySystem}
 	entry, ok := s.Registry.Lookup(id)
 	switch {
-	case v.Kind == adapter.KindDelivered:
+	case v.Kind == contract.KindDelivered:
 		return s.Registry.ResumeBySystem(ctx, id)
 	case !pause.NeedsConsent():
 		return errors.Join(errors.New(pause.Reason), answer.Err)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/queue/quota"
 )
@@ -19,7 +19,7 @@ func (c *Composer) Charges(sender *event.Integration, d *event.Delivery) bool {
 // and also if the log fails.
 func (c *Composer) Charge(ctx context.Context, sender *event.Integration, m Message) *Ending {
 	d := m.Delivery
-	if _, unsent := c.Screen(ctx, d); unsent != nil && unsent.Kind == adapter.KindDead {
+	if _, unsent := c.Screen(ctx, d); unsent != nil && unsent.Kind == contract.KindDead {
 		return nil // its attempt makes no call
 	}
 	if payer := quota.PayerOf(c.Registry, sender, d); payer != "" {
@@ -45,7 +45,7 @@ func (c *Composer) warnUnchecked(ctx context.Context, d *event.Delivery, err err
 
 // Screen leaves out the recipients who want no more messages. If there is nobody to send to, it returns the verdict
 // instead. A verification code is always sent, so that people can subscribe again.
-func (c *Composer) Screen(ctx context.Context, d *event.Delivery) (*event.Delivery, *adapter.Verdict) {
+func (c *Composer) Screen(ctx context.Context, d *event.Delivery) (*event.Delivery, *contract.Verdict) {
 	if d.EventType == event.TypeAddressCode {
 		return d, nil
 	}
@@ -58,7 +58,7 @@ func (c *Composer) Screen(ctx context.Context, d *event.Delivery) (*event.Delive
 		own.Later = slices.Concat(refusing, d.Later)
 		return &own, nil
 	case err != nil || len(d.Later) > 0: // the postponed recipients must still get it
-		return d, &adapter.Verdict{Kind: adapter.KindRetry, Reason: event.ReasonTimeout}
+		return d, &contract.Verdict{Kind: contract.KindRetry, Reason: event.ReasonTimeout}
 	}
-	return d, &adapter.Verdict{Kind: adapter.KindDead, Reason: reason, Detail: "not sent, because the recipient wants no more messages"}
+	return d, &contract.Verdict{Kind: contract.KindDead, Reason: reason, Detail: "not sent, because the recipient wants no more messages"}
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -137,7 +137,7 @@ func (c *Composer) textsOf(ctx context.Context, entry *registry.Entry, d *event.
 func sameAddresses(entry *registry.Entry, a, b *event.Delivery) bool {
 	only := ""
 	conn, _ := entry.Connection() // a misconfigured integration has no recipients
-	if mail, ok := conn.(adapter.Multicaster); ok && len(mail.Recipients()) == 1 {
+	if mail, ok := conn.(contract.Multicaster); ok && len(mail.Recipients()) == 1 {
 		only = mail.Recipients()[0]
 	}
 	return cmp.Or(a.Recipient, only) == cmp.Or(b.Recipient, only)
@@ -183,7 +183,7 @@ func settles(l *keeper.MessageContent, stated event.Fact) bool {
 // fits reports whether one message can show all the text of some events. It has one value of each field but the notes.
 func fits(parts []part, category event.Category) bool {
 	room := otherText
-	if adapter.ReachOf(category).Address == event.AddressEmail {
+	if contract.ReachOf(category).Address == event.AddressEmail {
 		room = mailText
 	}
 	shown := fields{}

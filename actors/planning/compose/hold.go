@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -72,7 +72,7 @@ func paceable(d *event.Delivery, t Timing) bool {
 		return false
 	}
 	conn, _ := t.Match.Entry.Connection() // a misconfigured integration has no digests
-	_, combines := conn.(adapter.Digester)
+	_, combines := conn.(contract.Digester)
 	return combines && keeper.IsPersonal(d.Category) && !t.Match.Entry.Integration.Limits.Unpaced
 }
 
@@ -110,7 +110,7 @@ func (c *Composer) pace(ctx context.Context, d *event.Delivery, t Timing) (time.
 
 // batch returns until when a message waits for those about other weddings, or the zero time.
 func (c *Composer) batch(ctx context.Context, d *event.Delivery, t Timing) (time.Time, error) {
-	if d.Critical || !IsPendingMessage(d) || adapter.ReachOf(d.Category).Weddings < 2 {
+	if d.Critical || !IsPendingMessage(d) || contract.ReachOf(d.Category).Weddings < 2 {
 		return time.Time{}, nil
 	}
 	due, err := c.Accounts.Batch(ctx, d, t.FirstWait)

@@ -30,7 +30,7 @@ func noteContents(m *messageBuilder) error {
 		}
 		d.Contents = append(d.Contents, s.content)
 		if s.message != nil {
-			said := s.message.Said
+			said := s.message.SentValues
 			said.By = d.EventSeq
 			said.Unsaid = adapter.Unsaid(d.Body, s.message.Summary.ID)
 			m.leaveUntold(s, &said)

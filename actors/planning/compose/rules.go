@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -104,7 +104,7 @@ func applyLanguage(m *messageBuilder) error {
 	if err != nil {
 		return err
 	}
-	switch digester, ok := conn.(adapter.Digester); {
+	switch digester, ok := conn.(contract.Digester); {
 	case len(m.events) == 1:
 		d.Body, err = conn.Encode(m.events[0])
 	case ok:
@@ -112,8 +112,8 @@ func applyLanguage(m *messageBuilder) error {
 	default:
 		err = errNoDigests
 	}
-	if reporter, ok := conn.(adapter.Reporter); ok && err == nil && m.attempt.Rejected != "" {
-		if v := reporter.ClassifyLater(d, &event.Failure{Code: m.attempt.Rejected}); v.Kind == adapter.KindInstead {
+	if reporter, ok := conn.(contract.Reporter); ok && err == nil && m.attempt.Rejected != "" {
+		if v := reporter.ClassifyLater(d, &event.Failure{Code: m.attempt.Rejected}); v.Kind == contract.KindInstead {
 			d.Body = v.Instead
 		}
 	}

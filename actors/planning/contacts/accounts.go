@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -16,19 +17,19 @@ import (
 // Account is an integration through which contacts are reached.
 type Account struct {
 	ID, Vendor string
-	adapter.Reach
+	contract.Reach
 }
 
 // Shareable reports whether other integrations can send through this one to their own address.
 func (s *Service) Shareable(in *event.Integration) bool {
-	return in.Account == "" && adapter.ReachOf(in.Category).Setting == settingTo
+	return in.Account == "" && contract.ReachOf(in.Category).Setting == settingTo
 }
 
 // Accounts returns those of some integrations that exist, are shareable and are not disabled.
 func (s *Service) Accounts(ids ...string) (all []Account) {
 	for _, id := range ids {
 		if e, ok := s.registry.Lookup(id); ok && s.Shareable(&e.Integration) && !e.Integration.Disabled {
-			all = append(all, Account{id, e.Integration.Vendor, adapter.ReachOf(e.Integration.Category)})
+			all = append(all, Account{id, e.Integration.Vendor, contract.ReachOf(e.Integration.Category)})
 		}
 	}
 	return all
@@ -44,9 +45,9 @@ func (tx *transaction) usableAccounts() []Account {
 
 // chooseAccount returns the first of the editor's accounts that fits a new address.
 func (tx *transaction) chooseAccount(a ContactAddress, parsed address.Address) (Account, *event.FieldError) {
-	if a.Kind != "" && !adapter.ReachByKind(a.Kind).Personal() {
-		shareable := collect.Filter(adapter.Reaches(), func(r adapter.Reach) bool { return r.Setting == settingTo })
-		kinds := collect.Map(shareable, func(r adapter.Reach) string { return r.Kind })
+	if a.Kind != "" && !contract.ReachByKind(a.Kind).Personal() {
+		shareable := collect.Filter(contract.Reaches(), func(r contract.Reach) bool { return r.Setting == settingTo })
+		kinds := collect.Map(shareable, func(r contract.Reach) string { return r.Kind })
 		return Account{}, &event.FieldError{Field: "kind", Reason: fmt.Sprintf("%.40q is not one of %s", a.Kind, strings.Join(kinds, ", "))}
 	}
 	if domain := parsed.Value[strings.LastIndex(parsed.Value, "@")+1:]; parsed.Kind == address.Email && !strings.Contains(domain, ".") {
@@ -80,7 +81,7 @@ func (tx *transaction) chooseAccount(a ContactAddress, parsed address.Address) (
 func readAddress(vendor, text, country string) (string, *event.FieldError) {
 	text = strings.TrimSpace(text)
 	a, _ := adapter.Lookup(vendor)
-	to, ok := a.(adapter.Addresser)
+	to, ok := a.(contract.Addresser)
 	if !ok {
 		return "", &event.FieldError{Field: "account", Reason: vendor + " cannot send to an address; choose an integration that notifies people"}
 	}
@@ -127,7 +128,7 @@ func (s *Service) ApprovedLanguage(account, language string) string {
 func (s *Service) setLanguage(in *event.Integration, language string) {
 	language = strings.ReplaceAll(language, "-", "_")
 	base, _, _ := strings.Cut(language, "_")
-	if a, err := adapter.Lookup(in.Vendor); err == nil && slices.ContainsFunc(a.Describe().Settings, func(f adapter.Field) bool { return f.Name == settingLanguages }) {
+	if a, err := adapter.Lookup(in.Vendor); err == nil && slices.ContainsFunc(a.Describe().Settings, func(f contract.Field) bool { return f.Name == settingLanguages }) {
 		base = cmp.Or(s.ApprovedLanguage(in.Account, language), s.ApprovedLanguage(in.Account, base))
 	}
 	setSetting(in, settingLanguage, base)
@@ -135,8 +136,8 @@ func (s *Service) setLanguage(in *event.Integration, language string) {
 		return
 	}
 	_, err := s.registry.Draft(*in).Connection()
-	if refused, ok := errors.AsType[*adapter.SettingsError](err); ok &&
-		slices.ContainsFunc(refused.Problems, func(p adapter.Problem) bool { return p.Field == "settings."+settingLanguage }) {
+	if refused, ok := errors.AsType[*contract.SettingsError](err); ok &&
+		slices.ContainsFunc(refused.Problems, func(p contract.Problem) bool { return p.Field == "settings."+settingLanguage }) {
 		setSetting(in, settingLanguage, "")
 	}
 }

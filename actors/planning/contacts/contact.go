@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -57,7 +57,7 @@ const (
 
 // takes reports whether the address is one of the given kind.
 func (a *ContactAddress) takes(kind event.AddressKind) bool {
-	return adapter.ReachByKind(a.Kind).Address == kind
+	return contract.ReachByKind(a.Kind).Address == kind
 }
 
 // First returns the contact's first address of a kind, or "".
@@ -162,7 +162,7 @@ func linkOf(record *registry.Contact, integration string) registry.ContactLink {
 func (s *Service) describe(record *registry.Contact, in *event.Integration) ContactAddress {
 	link := linkOf(record, in.ID)
 	a := ContactAddress{
-		Address: setting(in, settingTo), Kind: adapter.ReachOf(in.Category).Kind, Account: in.Account,
+		Address: setting(in, settingTo), Kind: contract.ReachOf(in.Category).Kind, Account: in.Account,
 		Integration: in.ID, Managed: link.Own, Verified: link.Verified, Unreachable: s.suppressionReason(in.ID),
 	}
 	_, hasAccount := s.registry.Lookup(in.Account)

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/sift"
@@ -105,7 +105,7 @@ func (c *Contact) dataOf(who []*event.DataSubject, mentions func(address string)
 	if len(theirs.Addresses) == 0 {
 		return theirs, false
 	}
-	kind := adapter.ReachByKind(theirs.Addresses[0].Kind).Address
+	kind := contract.ReachByKind(theirs.Addresses[0].Kind).Address
 	if slices.ContainsFunc(c.Addresses, func(a ContactAddress) bool { return a.takes(kind) && !mentions(a.Address) }) {
 		theirs.ID, theirs.Owner, theirs.Name = c.ID, c.Owner, c.Name
 		return theirs, false

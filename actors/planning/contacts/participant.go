@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -330,7 +330,7 @@ func (tx *transaction) replace(p *team.Participant, m tracking.Method, to string
 	if !ok {
 		return messaging.ErrUnreachable
 	}
-	in, name := e.Copy(), adapter.ReachByKind(m.Kind).Setting
+	in, name := e.Copy(), contract.ReachByKind(m.Kind).Setting
 	listed, inSettings := replaced(collect.Map(strings.Split(setting(&in, name), ","), strings.TrimSpace), m.Contact, to)
 	changed := inSettings && p.Owner.Includes(in.Owner)
 	if changed {

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 )
@@ -28,7 +28,7 @@ func (s *Service) integrationsOf(record *registry.Contact) []event.Integration {
 		return !maps.Equal(in.Owner, record.Owner) || slices.Contains(record.Pending.DeleteIntegrations, in.ID)
 	})
 	slices.SortStableFunc(all, func(a, b event.Integration) int {
-		return cmp.Or(record.Position(a.ID)-record.Position(b.ID), adapter.ReachOf(a.Category).Rank-adapter.ReachOf(b.Category).Rank)
+		return cmp.Or(record.Position(a.ID)-record.Position(b.ID), contract.ReachOf(a.Category).Rank-contract.ReachOf(b.Category).Rank)
 	})
 	return all
 }

@@ -10,7 +10,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // checkSamePerson refuses a participant who comes with only new addresses, if her ID seems to be somebody else's. Otherwise the
@@ -20,7 +22,7 @@ func (tx *transaction) checkSamePerson(ctx context.Context, w *wedding.Wedding, 
 	known := func(text string) bool {
 		parsed, _ := address.Parse(text, tx.by.Country) // an invalid address has been refused
 		same := func(other string) bool { return text != "" && address.Same(other, parsed.Value) }
-		return slices.ContainsFunc(methods, func(m wedding.Method) bool { return same(m.Contact) }) || tx.hasBeenGiven(same)
+		return slices.ContainsFunc(methods, func(m tracking.Method) bool { return same(m.Contact) }) || tx.hasBeenGiven(same)
 	}
 	if known(given.email) || known(given.mobile) || known(p.Phone) {
 		return nil
@@ -73,7 +75,7 @@ func namesOf(p *team.Participant, contact *registry.Contact, other *team.Partici
 
 // hasName reports whether a participant has one of the names, in any spelling.
 func hasName(names []string, p *team.Participant) bool {
-	return slices.Contains(collect.Map(names, wedding.Fold), wedding.Fold(p.Name))
+	return slices.Contains(collect.Map(names, facts.Fold), facts.Fold(p.Name))
 }
 
 // hasBeenGiven reports whether an address that came with the participant before is the same as another.
@@ -91,11 +93,11 @@ func (tx *transaction) hasBeenGiven(same func(string) bool) bool {
 
 // isName reports whether a name says more about a participant than her ID or her role.
 func isName(name string, p *team.Participant) bool {
-	return !slices.Contains([]string{"", wedding.Fold(p.ID), wedding.Fold(p.Role)}, wedding.Fold(name))
+	return !slices.Contains([]string{"", facts.Fold(p.ID), facts.Fold(p.Role)}, facts.Fold(name))
 }
 
 // atOtherWedding returns an owner as a participant of another wedding than w, or nil.
-func (s *Service) atOtherWedding(ctx context.Context, w *wedding.Wedding, owner wedding.Owner) (*team.Participant, error) {
+func (s *Service) atOtherWedding(ctx context.Context, w *wedding.Wedding, owner facts.Owner) (*team.Participant, error) {
 	others, err := s.weddings.Find(ctx, wedding.Query{Owner: owner, Limit: 1, Match: func(e *wedding.Entry) bool {
 		return e.Key != w.Key() && e.Private == "" && e.HasHad(owner)
 	}})
@@ -103,7 +105,7 @@ func (s *Service) atOtherWedding(ctx context.Context, w *wedding.Wedding, owner 
 		return nil, err
 	}
 	other, err := s.weddings.Get(ctx, others[0].ID)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // readTimeout limits how long a publisher waits for its wedding.
@@ -33,7 +34,7 @@ func (g *Gate) judge(ctx context.Context, ev *event.Event, st *facts.Statement, 
 	maps.Copy(v.problems, st.Problems)
 	maps.Copy(v.problems, facts.NearMisses(ev.Type, payload, statusOf(entry)))
 	if list := publishedList(st); list != nil {
-		v.noteList(wedding.CheckList(list))
+		v.noteList(runsheet.CheckList(list))
 	}
 	if !facts.IsUpdate(ev.Type) && st.IsEmpty() && len(v.problems) == 0 {
 		return v

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
@@ -24,7 +23,7 @@ type Service struct {
 	Dial    func(ctx context.Context, network, address string) (net.Conn, error) // applies the guard
 	RootCAs *x509.CertPool                                                       // nil is the system's
 	Jobs    *job.Supervisor
-	Do      adapter.Doer // requests access tokens
+	Do      contract.Doer // requests access tokens
 	// TellTo sends a test message to a recipient.
 	TellTo  func(context.Context, *registry.Entry, event.Event, string) (event.Attempt, error)
 	Replies Replies
@@ -33,9 +32,9 @@ type Service struct {
 
 // Replies handles mail that does not have our IDs. Package replies documents the methods.
 type Replies interface {
-	FromParticipant(ctx context.Context, account *event.Integration, envelope *adapter.Signal) (bool, error)
+	FromParticipant(ctx context.Context, account *event.Integration, envelope *contract.Signal) (bool, error)
 	Issued(ctx context.Context, token string) (bool, error)
-	NoteEnvelope(ctx context.Context, account *event.Integration, envelope *adapter.Signal, backlog bool) error
+	NoteEnvelope(ctx context.Context, account *event.Integration, envelope *contract.Signal, backlog bool) error
 }
 
 // Receiver acts on a mail from an integration's mailbox. The mail is passed again after an error.
@@ -43,15 +42,15 @@ type Receiver = func(ctx context.Context, integration string, raw []byte) error
 
 // connection is the email adapter, which documents the methods.
 type connection interface {
-	adapter.Connection
+	contract.Connection
 	Mailbox() *contract.Mailbox
-	MailboxToken(ctx context.Context, now time.Time, do adapter.Doer) (event.Secret, *adapter.Verdict)
+	MailboxToken(ctx context.Context, now time.Time, do contract.Doer) (event.Secret, *contract.Verdict)
 	AcceptsPostedMail() bool
 	Own(mail.Header) (own, probe bool)
 	MayAnswer(mail.Header) bool
 	Answers(raw []byte) bool
 	QuotedToken(raw []byte) string
-	Envelope(header mail.Header, raw []byte) adapter.Signal
+	Envelope(header mail.Header, raw []byte) contract.Signal
 }
 
 // account is one version of an integration that has a mailbox.

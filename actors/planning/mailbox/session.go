@@ -14,7 +14,6 @@ import (
 	"github.com/emersion/go-imap/v2/imapclient"
 	"github.com/emersion/go-sasl"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 )
@@ -48,7 +47,7 @@ func (s *Service) open(ctx context.Context, a *account) (*session, error) {
 	asking, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	token, verdict := a.MailboxToken(asking, time.Now(), s.Do)
-	if verdict != nil && verdict.Kind == adapter.KindPause {
+	if verdict != nil && verdict.Kind == contract.KindPause {
 		return nil, fmt.Errorf("%w: %s", errRefused, verdict.Detail)
 	}
 	if verdict != nil {

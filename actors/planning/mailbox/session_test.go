@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/mailbox"
@@ -80,7 +81,7 @@ func TestSignIn(t *testing.T) {
 	}
 }
 
-func connect(t *testing.T, settings values, secrets map[string]string) adapter.Connection {
+func connect(t *testing.T, settings values, secrets map[string]string) contract.Connection {
 	t.Helper()
 	in, all := event.Integration{ID: "mail", Vendor: "email"}, event.Secrets{}
 	in.Settings, _ = json.Marshal(settings)

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
@@ -53,13 +53,13 @@ func (r *reader) visit(ctx context.Context, x *session, m message, backlog bool)
 }
 
 // senderErased reports whether a mail's sender was erased after it had arrived.
-func (r *reader) senderErased(ctx context.Context, envelope *adapter.Signal) (bool, error) {
+func (r *reader) senderErased(ctx context.Context, envelope *contract.Signal) (bool, error) {
 	erased, err := r.Erased(ctx)
 	return erased.Since(envelope.At).HasPerson(event.AgencyOf(r.account.entry.Integration.Owner), address.Key(envelope.Address)), err
 }
 
 // noteOnce stores an envelope unless it has done so before. Otherwise moving a mail would bring back a remark that was erased.
-func (r *reader) noteOnce(ctx context.Context, envelope *adapter.Signal, backlog bool) error {
+func (r *reader) noteOnce(ctx context.Context, envelope *contract.Signal, backlog bool) error {
 	key := notedPrefix + shorthash.Of(r.account.id()+" "+envelope.ID, 2*hashBytes)
 	if _, err := r.Seen().Get(ctx, key); !errors.Is(err, journal.ErrNotFound) {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 )
 
@@ -84,10 +85,10 @@ func period(now time.Time, days int) (first, last string) {
 
 // indexedReadiness describes a wedding by its index entry. No participant counts as confirmed.
 func indexedReadiness(e *wedding.Entry) *readiness.Readiness {
-	r := &readiness.Readiness{ID: e.ID, Couple: e.Couple, Start: e.Start, Status: wedding.Planned, Postponed: e.Postponed}
+	r := &readiness.Readiness{ID: e.ID, Couple: e.Couple, Start: e.Start, Status: facts.Planned, Postponed: e.Postponed}
 	r.People = len(collect.AppendNew(nil, e.Owners...))
 	if e.Cancelled {
-		r.Status = wedding.Cancelled
+		r.Status = facts.Cancelled
 	}
 	return r
 }

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
@@ -37,7 +36,7 @@ type Attempt struct {
 }
 
 // Prepare reads the wedding for an attempt. It returns nil if the delivery needs none.
-func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) *Attempt {
+func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) *Attempt {
 	writer, ok := conn.(contract.RecordWriter)
 	if !ok || writer.Format() == nil {
 		return nil
@@ -87,11 +86,11 @@ func (a *Attempt) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 }
 
 // Exchange performs the result of Call.
-func (a *Attempt) Exchange(ctx context.Context, call *event.Call, now time.Time, do adapter.Doer) *event.Answer {
+func (a *Attempt) Exchange(ctx context.Context, call *event.Call, now time.Time, do contract.Doer) *event.Answer {
 	if exchanger, ok := a.RecordWriter.(contract.RecordExchanger); ok && a.wedding != nil {
 		return exchanger.ExchangeFor(ctx, call, a.wedding, now, do)
 	}
-	return adapter.Exchange(ctx, a.RecordWriter, call, now, do)
+	return contract.Exchange(ctx, a.RecordWriter, call, now, do)
 }
 
 // Written returns what the attempt has written, or nil if that is what its delivery states.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
@@ -20,7 +19,7 @@ import (
 
 // Decode decodes a verified webhook, and changes nothing. If the system keeps records, its messages state only the changed values. A
 // message that only echoes a write is withheld, and so is one that must wait until its record has been read.
-func (s *Service) Decode(ctx context.Context, in *event.Integration, receiver adapter.Receiver, r *adapter.Inbound) (adapter.Reception, error) {
+func (s *Service) Decode(ctx context.Context, in *event.Integration, receiver contract.Receiver, r *contract.Inbound) (contract.Reception, error) {
 	if booking, ok := receiver.(contract.Booking); ok {
 		return s.decodeBooking(ctx, in, booking, r)
 	}
@@ -57,7 +56,7 @@ func cancelledByOthers(w *wedding.Wedding, integration string) bool {
 }
 
 // decodeBooking decodes a webhook that names its wedding only by the vendor's record.
-func (s *Service) decodeBooking(ctx context.Context, in *event.Integration, booking contract.Booking, r *adapter.Inbound) (adapter.Reception, error) {
+func (s *Service) decodeBooking(ctx context.Context, in *event.Integration, booking contract.Booking, r *contract.Inbound) (contract.Reception, error) {
 	got, change, err := booking.DecodeChange(r)
 	if err != nil || len(got.Messages) == 0 {
 		return got, err

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/keeper"
@@ -185,7 +185,7 @@ func (d *Dispatcher) commit(ctx context.Context, ev *event.Event, dl *event.Deli
 		b.Deliveries = []*event.Delivery{dl}
 	case keeper.IsTransient(failure):
 		return failure
-	case errors.Is(failure, adapter.ErrUnsupported):
+	case errors.Is(failure, contract.ErrUnsupported):
 		b.End(dl, event.Skipped, event.ReasonUnsupported, ev.AcceptedAt)
 		if err := d.Weddings.Failed(ctx, dl, event.Skipped, event.ReasonUnsupported); err != nil {
 			return err

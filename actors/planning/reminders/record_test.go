@@ -7,6 +7,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/reminders"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 )
 
 func TestAnAcknowledgedCancellationIsNotRecordedAsAConfirmation(t *testing.T) {
@@ -14,13 +17,13 @@ func TestAnAcknowledgedCancellationIsNotRecordedAsAConfirmation(t *testing.T) {
 	w, now := &wedding.Wedding{V: event.Version, ID: "w1"}, time.Date(2027, 6, 1, 0, 0, 0, 0, time.UTC)
 	book := func(supplier, status string) {
 		now = now.Add(time.Minute)
-		st := &wedding.Statement{IDs: []string{"w1"}, Source: "api", ChannelOwner: wedding.Owner{"supplierId": supplier}}
+		st := &facts.Statement{IDs: []string{"w1"}, Source: "api", ChannelOwner: facts.Owner{"supplierId": supplier}}
 		st.Read(&event.Event{Channel: "supplier:dashboard:" + supplier, Type: "booking." + status, Payload: []byte("{}"), OccurredAt: now, AcceptedAt: now}, nil)
 		w.Merge(now, st)
 	}
 	check := func(supplier string, declined bool, kind, state string) {
 		t.Helper()
-		n := wedding.Notice{Kind: wedding.NoticeAnswered, Person: "supplierId=" + supplier, Answer: &wedding.Answer{Via: "link", Declined: declined}}
+		n := messaging.Notice{Kind: messaging.NoticeAnswered, Person: "supplierId=" + supplier, Answer: &answers.Answer{Via: "link", Declined: declined}}
 		if c := reminders.ConfirmationOf(w, n, nil); c.Kind != kind || c.State != state || c.Participant != supplier || c.Method != "link" {
 			t.Errorf("the record is %+v, want the kind %q and the state %q", c, kind, state)
 		}

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/queue/submit"
@@ -26,7 +26,7 @@ func (m *message) encode(dl *event.Delivery) (err error) {
 	ev.OccurredAt, ev.AcceptedAt = dl.AcceptedAt, dl.AcceptedAt
 	ev.Source = event.SystemSource
 	if dl.Body, err = routing.Encode(m.match, &ev); err != nil && m.Undated {
-		return adapter.ErrUnsupported
+		return contract.ErrUnsupported
 	}
 	return err
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/keeper/suppression"
@@ -33,13 +33,13 @@ func (s *Service) bounce(ctx context.Context, in *event.Integration, to string) 
 
 // isRecipient reports whether a complaint can be from its address. The reference of a mail to an integration's default
 // recipients does not name them, and whoever has that mail could complain in anyone's name.
-func (s *Service) isRecipient(complaint *adapter.Signal) bool {
+func (s *Service) isRecipient(complaint *contract.Signal) bool {
 	return !complaint.Unverified || slices.ContainsFunc(s.Weddings.SuppressionAddresses(&event.Delivery{Integration: complaint.Reference.Integration}), func(c suppression.Address) bool {
 		return address.Same(c.To, complaint.Address)
 	})
 }
 
-func (s *Service) complain(ctx context.Context, receiver *event.Integration, ref *adapter.Reference) error {
+func (s *Service) complain(ctx context.Context, receiver *event.Integration, ref *contract.Reference) error {
 	sender, ok := s.Registry.Lookup(ref.Integration)
 	if !ok || !s.Weddings.Vouches(receiver, &sender.Integration) || len(ref.Events) == 0 {
 		return nil

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -32,7 +32,7 @@ func (s *Service) Issued(ctx context.Context, token string) (bool, error) {
 }
 
 // FromParticipant reports whether a mail in an account's mailbox is from a participant of an upcoming wedding.
-func (s *Service) FromParticipant(ctx context.Context, account *event.Integration, envelope *adapter.Signal) (bool, error) {
+func (s *Service) FromParticipant(ctx context.Context, account *event.Integration, envelope *contract.Signal) (bool, error) {
 	all, err := s.sender(account, envelope.Address).engagements(ctx, envelope.At)
 	return len(all) > 0, err
 }
@@ -41,7 +41,7 @@ func (s *Service) FromParticipant(ctx context.Context, account *event.Integratio
 // subject, because an agency could otherwise read the subjects of anyone whom it adds to a wedding.
 //
 // backlog is set for mail from before the mailbox was connected, which counts as read if the sender has answered since.
-func (s *Service) NoteEnvelope(ctx context.Context, account *event.Integration, envelope *adapter.Signal, backlog bool) error {
+func (s *Service) NoteEnvelope(ctx context.Context, account *event.Integration, envelope *contract.Signal, backlog bool) error {
 	from := s.sender(account, envelope.Address)
 	all, err := from.engagements(ctx, envelope.At)
 	if err != nil {

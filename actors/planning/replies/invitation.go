@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -18,7 +19,7 @@ import (
 
 // replyToInvitation records the answer of an attendee, if it is verified and the invitation was sent to that address.
 // Any other calendar reply becomes a remark that says what it was.
-func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, signal *adapter.Signal) (answered bool, err error) {
+func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, signal *contract.Signal) (answered bool, err error) {
 	w, invitees, err := s.invitees(ctx, in, signal.UID)
 	if err != nil {
 		return false, err
@@ -68,7 +69,7 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 }
 
 // answerInvitation records a yes or a no. After a yes to outdated values, the person is asked again.
-func (s *Service) answerInvitation(ctx context.Context, w *wedding.Wedding, m way, signal *adapter.Signal) error {
+func (s *Service) answerInvitation(ctx context.Context, w *wedding.Wedding, m way, signal *contract.Signal) error {
 	version, ok := w.VersionOf(signal.Sequence)
 	if !ok && !signal.Declined { // it is not known which values the invitation had
 		version = math.MaxUint64
@@ -82,7 +83,7 @@ func (s *Service) answerInvitation(ctx context.Context, w *wedding.Wedding, m wa
 }
 
 // describeCalendarReply returns a calendar reply in words, followed by its note.
-func describeCalendarReply(signal *adapter.Signal) string {
+func describeCalendarReply(signal *contract.Signal) string {
 	verb := "accepted"
 	switch {
 	case signal.Declined:
@@ -96,7 +97,7 @@ func describeCalendarReply(signal *adapter.Signal) string {
 // possibleSenders returns one way for each invitee who may have sent a reply. exact is true if they were invited at the
 // sender's address. Otherwise the sender may be behind an alias: at the same domain or, if a single person was invited,
 // anywhere. The last guess is made only for a refusal, which the planner must not miss.
-func possibleSenders(invitees []way, signal *adapter.Signal) (senders []way, exact bool) {
+func possibleSenders(invitees []way, signal *contract.Signal) (senders []way, exact bool) {
 	matching := func(match func(contact string) bool) (found []way) {
 		for _, m := range invitees {
 			if match(m.Contact) && !slices.ContainsFunc(found, func(other way) bool { return other.person == m.person }) {

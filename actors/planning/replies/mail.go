@@ -5,7 +5,7 @@ import (
 	"crypto/subtle"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -16,7 +16,7 @@ import (
 
 // handleMail confirms if a mail is a plain yes to a message that the sender was sent. Otherwise it adds the mail's text to
 // the sender's row in each wedding that it may be about.
-func (s *sender) handleMail(ctx context.Context, received *adapter.Signal, quoted *quotation) (answered bool, err error) {
+func (s *sender) handleMail(ctx context.Context, received *contract.Signal, quoted *quotation) (answered bool, err error) {
 	memberships := quoted.memberships
 	if len(memberships) == 0 {
 		if memberships, _, err = s.memberships(ctx); err != nil {
@@ -34,7 +34,7 @@ func (s *sender) handleMail(ctx context.Context, received *adapter.Signal, quote
 		return false, s.leaveRemarks(ctx, &signal, memberships)
 	}
 	signal.Unverified = signal.Unverified && !isSender(at)
-	answers := signal.Kind == adapter.SignalReply && signal.Direct && byPerson(&signal) && isSender(at)
+	answers := signal.Kind == contract.SignalReply && signal.Direct && byPerson(&signal) && isSender(at)
 	if answers && isPlainYes(signal.Text, append([]string{at.row.Name}, signal.Names...)...) {
 		if answered, err := s.confirm(ctx, &signal, at, version); answered || err != nil {
 			return answered, err
@@ -45,7 +45,7 @@ func (s *sender) handleMail(ctx context.Context, received *adapter.Signal, quote
 }
 
 // answeredMembership returns the membership and the version of the message whose proof a mail has, or nil.
-func answeredMembership(signal *adapter.Signal, memberships []membership) (*membership, uint64) {
+func answeredMembership(signal *contract.Signal, memberships []membership) (*membership, uint64) {
 	for i, at := range memberships {
 		for _, m := range at.row.Methods {
 			if version, ok := provenVersion(signal, at.w, way{at.row.Person, m}); ok {
@@ -57,8 +57,8 @@ func answeredMembership(signal *adapter.Signal, memberships []membership) (*memb
 }
 
 // provenVersion reports whether a mail has the proof of a message that was sent one way, and returns that message's version.
-func provenVersion(signal *adapter.Signal, w *wedding.Wedding, sent way) (uint64, bool) {
-	if signal.Proof == "" || adapter.ReachByKind(sent.Kind).Address != event.AddressEmail {
+func provenVersion(signal *contract.Signal, w *wedding.Wedding, sent way) (uint64, bool) {
+	if signal.Proof == "" || contract.ReachByKind(sent.Kind).Address != event.AddressEmail {
 		return 0, false
 	}
 	for version, token := range w.RecentTokens(sent.person, sent.To) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -44,7 +45,7 @@ func (q *quotation) add(from *sender, w *wedding.Wedding, sentTo func(*messaging
 }
 
 // quoted returns the memberships that a signal's reference, token or invitation names.
-func (s *sender) quoted(ctx context.Context, signal *adapter.Signal) (q quotation, err error) {
+func (s *sender) quoted(ctx context.Context, signal *contract.Signal) (q quotation, err error) {
 	ref := &signal.Reference
 	for _, seq := range ref.Events {
 		if !s.hears(ref.Integration) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/keeper"
@@ -227,5 +227,5 @@ func (s *sender) membershipsAt(ctx context.Context, e *wedding.Entry) ([]members
 // reports a channel's ID, but an integration may know only its name, or nothing.
 func (s *sender) inUnknownChannel() (own string, ok bool) {
 	own = s.Weddings.ContactAt(s.receiver, tracking.Address{})
-	return own, adapter.ReachOf(s.receiver.Category).Address == event.AddressChannel && (own == "" || own[0] == '#')
+	return own, contract.ReachOf(s.receiver.Category).Address == event.AddressChannel && (own == "" || own[0] == '#')
 }

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
@@ -24,12 +24,12 @@ type Service struct {
 
 // Handle acts on a signal from an integration's verified webhook, and returns when the effect is durable. It may
 // be repeated. A forged or outdated answer has no effect and is not an error.
-func (s *Service) Handle(ctx context.Context, integration string, signal *adapter.Signal) error {
+func (s *Service) Handle(ctx context.Context, integration string, signal *contract.Signal) error {
 	entry, ok := s.Registry.Lookup(integration)
 	if !ok {
 		return nil
 	}
-	if signal.Kind == adapter.SignalCall {
+	if signal.Kind == contract.SignalCall {
 		return s.callBack(ctx, signal.Call)
 	}
 	answered, err := s.apply(ctx, &entry.Integration, signal)
@@ -49,9 +49,9 @@ func (s *Service) callBack(ctx context.Context, call *event.Call) error {
 	defer cancel()
 	switch a := s.Do(ctx, call); {
 	case a.Err != nil:
-		return &adapter.DecodeError{Reason: "the URL in the webhook cannot be requested: " + delivery.Reason(a.Err)}
+		return &contract.DecodeError{Reason: "the URL in the webhook cannot be requested: " + delivery.Reason(a.Err)}
 	case a.Status != http.StatusOK:
-		return &adapter.DecodeError{Reason: fmt.Sprintf("the URL in the webhook responded with status %d", a.Status)}
+		return &contract.DecodeError{Reason: fmt.Sprintf("the URL in the webhook responded with status %d", a.Status)}
 	}
 	return nil
 }

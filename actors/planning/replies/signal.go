@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/keeper"
@@ -21,24 +21,24 @@ import (
 )
 
 // apply acts on a signal that an integration has received, and reports whether it recorded an answer.
-func (s *Service) apply(ctx context.Context, in *event.Integration, signal *adapter.Signal) (answered bool, err error) {
+func (s *Service) apply(ctx context.Context, in *event.Integration, signal *contract.Signal) (answered bool, err error) {
 	if err := s.updateSuppression(ctx, in, signal); err != nil {
 		return false, err
 	}
 	switch signal.Kind {
-	case adapter.SignalReply:
+	case contract.SignalReply:
 		answered, err = s.handleReply(ctx, in, signal)
-	case adapter.SignalComplaint:
+	case contract.SignalComplaint:
 		if s.isRecipient(signal) {
 			err = s.complain(ctx, in, &signal.Reference)
 		}
-	case adapter.SignalBounce:
+	case contract.SignalBounce:
 		err = s.bounce(ctx, in, signal.Address)
-	case adapter.SignalButton:
+	case contract.SignalButton:
 		answered, err = s.pressButton(ctx, in, signal)
-	case adapter.SignalCalendar:
+	case contract.SignalCalendar:
 		answered, err = s.replyToInvitation(ctx, in, signal)
-	case adapter.SignalOptOut, adapter.SignalOptIn, adapter.SignalCall, adapter.SignalIgnored:
+	case contract.SignalOptOut, contract.SignalOptIn, contract.SignalCall, contract.SignalIgnored:
 	}
 	if errors.Is(err, facts.ErrNotFound) || errors.Is(err, facts.ErrOver) || errors.Is(err, facts.ErrChanged) {
 		s.Log.Info().Err(err).Str("integration", in.ID).Msg("ignoring an answer that is not valid, or not about the current values")
@@ -48,13 +48,13 @@ func (s *Service) apply(ctx context.Context, in *event.Integration, signal *adap
 }
 
 // updateSuppression notes what a signal shows about its address. One that a person writes from no longer bounces.
-func (s *Service) updateSuppression(ctx context.Context, in *event.Integration, signal *adapter.Signal) (err error) {
-	written := slices.Contains([]adapter.SignalKind{adapter.SignalReply, adapter.SignalButton, adapter.SignalCalendar}, signal.Kind)
+func (s *Service) updateSuppression(ctx context.Context, in *event.Integration, signal *contract.Signal) (err error) {
+	written := slices.Contains([]contract.SignalKind{contract.SignalReply, contract.SignalButton, contract.SignalCalendar}, signal.Kind)
 	for _, spelling := range spellings(signal.Address) {
 		switch c := s.Weddings.SuppressionAddress(in, spelling); {
-		case signal.Kind == adapter.SignalOptOut:
+		case signal.Kind == contract.SignalOptOut:
 			err = errors.Join(err, s.Weddings.Suppressions.Add(ctx, c, event.ReasonOptedOut))
-		case signal.Kind == adapter.SignalOptIn:
+		case signal.Kind == contract.SignalOptIn:
 			err = errors.Join(err, s.Weddings.Suppressions.Remove(ctx, c))
 		case written && byPerson(signal) && s.Weddings.Suppressions.Reason(c) == event.ReasonBounced:
 			err = errors.Join(err, s.Weddings.Suppressions.RemoveUnless(ctx, c, suppression.IsRefusal))
@@ -64,7 +64,7 @@ func (s *Service) updateSuppression(ctx context.Context, in *event.Integration, 
 }
 
 // byPerson reports whether the owner of a signal's address has sent it personally.
-func byPerson(signal *adapter.Signal) bool { return !signal.Unverified && !signal.Automatic }
+func byPerson(signal *contract.Signal) bool { return !signal.Unverified && !signal.Automatic }
 
 // weddingAt returns the wedding of an event in the log, or "", and when the event was accepted, in Unix microseconds.
 func (s *Service) weddingAt(ctx context.Context, seq uint64) (id string, accepted int64, err error) {
@@ -101,7 +101,7 @@ func (s *Service) ways(w *wedding.Wedding, receiver *event.Integration) (all []w
 }
 
 // pressButton records the answer of a button. If its values are outdated, the person is asked again.
-func (s *Service) pressButton(ctx context.Context, in *event.Integration, signal *adapter.Signal) (bool, error) {
+func (s *Service) pressButton(ctx context.Context, in *event.Integration, signal *contract.Signal) (bool, error) {
 	w, person, version, err := s.Weddings.Open(ctx, signal.Token)
 	if err != nil {
 		return false, err
@@ -127,7 +127,7 @@ func sameSubscriber(dialed, reported string) bool {
 	return !address.ResemblesPhone(reported) || strings.HasSuffix(address.Key(dialed), digits[max(len(digits)-8, 0):])
 }
 
-func (s *Service) reply(person string, version uint64, via string, signal *adapter.Signal) *keeper.Reply {
+func (s *Service) reply(person string, version uint64, via string, signal *contract.Signal) *keeper.Reply {
 	a := answers.Answer{Declined: signal.Declined, Via: via, By: oneLine(signal.By), At: s.Now().UTC()}
 	delayed := !signal.At.IsZero() && a.At.Sub(signal.At) > 2*time.Second // vendors round the time down
 	if delayed {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
@@ -19,16 +19,16 @@ import (
 
 // handleReply confirms if a signal is a plain yes to the sender's only open question. Otherwise it adds the signal's
 // text to the sender's row in each wedding that it may be about.
-func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal *adapter.Signal) (answered bool, err error) {
+func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal *contract.Signal) (answered bool, err error) {
 	from := s.sender(in, signal.Address)
 	quoted, err := from.quoted(ctx, signal)
 	if err != nil {
 		return false, err
 	}
-	if adapter.ReachOf(in.Category).Address == event.AddressEmail {
+	if contract.ReachOf(in.Category).Address == event.AddressEmail {
 		return from.handleMail(ctx, signal, &quoted)
 	}
-	trusted := signal.Kind == adapter.SignalReply && byPerson(signal) && !quoted.doubtful
+	trusted := signal.Kind == contract.SignalReply && byPerson(signal) && !quoted.doubtful
 	memberships := quoted.memberships
 	if trusted || len(memberships) == 0 {
 		all, complete, err := from.memberships(ctx)
@@ -56,7 +56,7 @@ func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal
 }
 
 // leaveRemarks adds a signal to each membership. Only the agency that wrote to the sender last may read its text.
-func (s *sender) leaveRemarks(ctx context.Context, signal *adapter.Signal, memberships []membership) error {
+func (s *sender) leaveRemarks(ctx context.Context, signal *contract.Signal, memberships []membership) error {
 	reader := s.lastAgency(memberships)
 	memberships = s.addressed(memberships)
 	for _, at := range memberships {
@@ -78,7 +78,7 @@ func (s *sender) leaveRemarks(ctx context.Context, signal *adapter.Signal, membe
 }
 
 // remark returns a signal as a remark on a person's row.
-func (s *Service) remark(in *event.Integration, signal *adapter.Signal, person string) answers.Remark {
+func (s *Service) remark(in *event.Integration, signal *contract.Signal, person string) answers.Remark {
 	a := s.reply(person, 0, keeper.KindOf(in.Category), signal).Answer
 	r := answers.Remark{Person: person, Kind: answers.RemarkReply, Text: signal.Text, Via: a.Via, By: a.By, At: a.At, Unverified: signal.Unverified}
 	r.Shorten(answers.MaxRemarkChars) // the command must fit in a message
@@ -106,7 +106,7 @@ func onlyQuestion(all []membership, now time.Time) *membership {
 }
 
 // hadLastMessage reports whether the person's last message had arrived when a reply was written.
-func (s *sender) hadLastMessage(signal *adapter.Signal, at *membership) bool {
+func (s *sender) hadLastMessage(signal *contract.Signal, at *membership) bool {
 	written := s.reply(at.row.Person, 0, "", signal).Answer.At
 	return !slices.ContainsFunc(at.row.Methods, func(m tracking.Method) bool {
 		return m.Kind != tracking.KindSystem && at.w.Peek(m.Address).DeliveredAt.After(written)
@@ -114,7 +114,7 @@ func (s *sender) hadLastMessage(signal *adapter.Signal, at *membership) bool {
 }
 
 // confirm records a yes to the values of a version, if the person has the current ones; see [wedding.Wedding.Acknowledge].
-func (s *sender) confirm(ctx context.Context, signal *adapter.Signal, at *membership, version uint64) (bool, error) {
+func (s *sender) confirm(ctx context.Context, signal *contract.Signal, at *membership, version uint64) (bool, error) {
 	row := &at.row
 	askedAgain := row.State == tracking.Declined && len(row.Missing) == 0 && at.w.Question(row.Person, s.Now()).NewDate
 	informed := row.State == tracking.Delivered || row.State == tracking.StateConfirmed || messaging.StaysAway(row)

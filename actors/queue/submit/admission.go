@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
@@ -82,7 +82,7 @@ func AdmitProfile(entry *registry.Entry, d *event.Delivery) error {
 // DefaultRecipients returns the recipients that the integration's settings list, if its vendor allows several.
 func DefaultRecipients(entry *registry.Entry) []string {
 	conn, _ := entry.Connection() // a misconfigured integration has no recipients
-	if several, ok := conn.(adapter.Multicaster); ok {
+	if several, ok := conn.(contract.Multicaster); ok {
 		return several.Recipients()
 	}
 	return nil

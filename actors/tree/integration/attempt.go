@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
@@ -63,7 +63,7 @@ func (in *integration) startAttempt(c call) {
 			}
 			in.diagnose(ctx, network, &a)
 		}
-		if ctx.Err() == nil && (a.Heard || a.Verdict.Kind == adapter.KindPause) {
+		if ctx.Err() == nil && (a.Heard || a.Verdict.Kind == contract.KindPause) {
 			shared.Finish(ctx, conn, a.Verdict, a.Attempt.Status != 0)
 		}
 		a.Shared = shared
@@ -71,7 +71,7 @@ func (in *integration) startAttempt(c call) {
 			write.Judge(&a)
 		}
 		if shared.Refused && !lastTry {
-			a.Attempt.Verdict = adapter.KindRetry.String()
+			a.Attempt.Verdict = contract.KindRetry.String()
 		}
 		if span.Recording() {
 			exchange.TraceAttempt(span, d, number, a.Verdict)
@@ -93,7 +93,7 @@ func (in *integration) startAttempt(c call) {
 
 // prepare reads the wedding for a record; see exchange.Service.Prepare. It returns false if the lease has lapsed meanwhile, or if a write
 // with other values is in flight.
-func (in *integration) prepare(ctx context.Context, conn adapter.Connection, c call, retry bool) (_ adapter.Connection, values string, ok bool) {
+func (in *integration) prepare(ctx context.Context, conn contract.Connection, c call, retry bool) (_ contract.Connection, values string, ok bool) {
 	leased, end := in.Own.Lease.Context(ctx)
 	defer end()
 	prepared, values := in.cfg.Vendors.Prepare(leased, conn, c.delivery, retry)
@@ -112,7 +112,7 @@ func reportsLateFailure(t *core.Task) bool { return t.Delivery.Failed != nil && 
 // blockedRecipients returns the recipients of d that still have an earlier delivery pending on the channel, and reports whether
 // that is all of them.
 func (in *integration) blockedRecipients(d *event.Delivery) (who []string, all bool) {
-	several, ok := in.conn.(adapter.Multicaster)
+	several, ok := in.conn.(contract.Multicaster)
 	if !ok || d.Recipient != "" {
 		return nil, false
 	}

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/pipeline/egress"
@@ -26,7 +26,7 @@ func (in *integration) diagnose(ctx context.Context, network *egress.Attempt, a 
 		a.Blocked = errors.New(a.Verdict.Detail)
 		return
 	}
-	if a.Verdict.Kind != adapter.KindRetry || !network.Unanswered() {
+	if a.Verdict.Kind != contract.KindRetry || !network.Unanswered() {
 		return
 	}
 	in.Call(func() { in.diagnosing++ })

@@ -3,7 +3,7 @@ package integration
 import (
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/event"
@@ -89,7 +89,7 @@ func (in *integration) noteCall(a *exchange.Result, now time.Time) {
 	b.silentSince = now
 	b.slow = took > analytics.LatencyLimit
 	b.hogsSlots = took > longCall && in.inbox.Len() > 1 && in.mailbox == "" // mail has its own share
-	if in.mailbox != "" && a.Verdict.Kind == adapter.KindDelivered {
+	if in.mailbox != "" && a.Verdict.Kind == contract.KindDelivered {
 		in.cfg.Waits.MailSent(in.mailbox, now)
 	}
 }

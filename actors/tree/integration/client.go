@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -17,9 +18,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
-
-// ErrNoLeaseholder means that no reachable node currently owns the integration's shard.
-var ErrNoLeaseholder = errors.New("actors: no reachable node owns the shard right now; try again")
 
 const (
 	// askTimeout is the timeout of a command, unless its context has an earlier deadline.
@@ -88,7 +86,7 @@ func ask[T any](ctx context.Context, c *Client, id string, m Command) (answer T,
 	defer cancel()
 	for {
 		answer, err = askOnce[T](ctx, c, id, m)
-		if !errors.Is(err, ErrNoLeaseholder) || c.Peers == nil || !backoff.Sleep(ctx, movePause) {
+		if !errors.Is(err, delivery.ErrNoLeaseholder) || c.Peers == nil || !backoff.Sleep(ctx, movePause) {
 			return answer, err
 		}
 	}
@@ -97,7 +95,7 @@ func ask[T any](ctx context.Context, c *Client, id string, m Command) (answer T,
 // askOnce sends a command to the current leaseholder of the integration's shard.
 func askOnce[T any](ctx context.Context, c *Client, id string, m Command) (T, error) {
 	answer, err := askHere[T](ctx, c, id, m)
-	if errors.Is(err, ErrNoLeaseholder) && c.Peers != nil {
+	if errors.Is(err, delivery.ErrNoLeaseholder) && c.Peers != nil {
 		return askRemote[T](ctx, c, id, m)
 	}
 	return answer, err
@@ -107,7 +105,7 @@ func askOnce[T any](ctx context.Context, c *Client, id string, m Command) (T, er
 func askHere[T any](ctx context.Context, c *Client, id string, m Command) (answer T, err error) {
 	shard := c.Directory.Local(id)
 	if shard == nil {
-		return answer, ErrNoLeaseholder
+		return answer, delivery.ErrNoLeaseholder
 	}
 	limit := askTimeout
 	if deadline, ok := ctx.Deadline(); ok {
@@ -115,7 +113,7 @@ func askHere[T any](ctx context.Context, c *Client, id string, m Command) (answe
 	}
 	reply, err := c.Runtime.AskShard(shard, Envelope{ID: id, Message: m}, limit)
 	if _, refused := reply.(Refused); refused || errors.Is(err, actor.ErrDeadLetter) {
-		return answer, ErrNoLeaseholder
+		return answer, delivery.ErrNoLeaseholder
 	}
 	if err != nil {
 		return answer, fmt.Errorf("actors: integration %s did not respond: %w", id, err)
@@ -128,13 +126,13 @@ func askHere[T any](ctx context.Context, c *Client, id string, m Command) (answe
 func askRemote[T any](ctx context.Context, c *Client, id string, m Command) (answer T, err error) {
 	leaseholder, elsewhere := c.Directory.Remote(id)
 	if !elsewhere { // the shard has no leaseholder, or this node is still waiting for its lease
-		return answer, ErrNoLeaseholder
+		return answer, delivery.ErrNoLeaseholder
 	}
 	request := m.wire()
 	request.Integration = id
 	answer, err = remote.Ask[T](ctx, c.Peers, leaseholder, Kind, request)
 	if errors.Is(err, peers.ErrUnreachable) || errors.Is(err, peers.ErrBusy) || errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("%w: %w", ErrNoLeaseholder, err) // a retry may reach that node or its successor
+		err = fmt.Errorf("%w: %w", delivery.ErrNoLeaseholder, err) // a retry may reach that node or its successor
 	}
 	return answer, err
 }

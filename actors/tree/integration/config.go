@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
@@ -60,10 +60,10 @@ type Settings struct {
 
 // Vendors calls vendors and stores the results. *exchange.Service implements it, and documents the methods.
 type Vendors interface {
-	Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) (_ adapter.Connection, values string)
-	Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration, a *exchange.Result)
+	Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) (_ contract.Connection, values string)
+	Deliver(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration, a *exchange.Result)
 	Store(ctx context.Context, d *event.Delivery, result *exchange.Result) error
-	Probe(ctx context.Context, id string, prober adapter.Prober, conn adapter.Connection) event.Probe
+	Probe(ctx context.Context, id string, prober contract.Prober, conn contract.Connection) event.Probe
 }
 
 // Rights decides whether an integration may still receive a delivery. *exchange.Service implements it, and documents the methods.
@@ -78,7 +78,7 @@ type Weddings interface {
 	Delivered(ctx context.Context, d *event.Delivery, left []string, told keeper.Told) (*keeper.Unsaved, error)
 	Decline(ctx context.Context, d *event.Delivery) error
 	Refused(ctx context.Context, d *event.Delivery) error
-	NoteVerdict(ctx context.Context, d *event.Delivery, v adapter.Verdict) error
+	NoteVerdict(ctx context.Context, d *event.Delivery, v contract.Verdict) error
 	Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error
 }
 

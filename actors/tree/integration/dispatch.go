@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
@@ -175,7 +175,7 @@ func (in *integration) recipientWait(d *event.Delivery, now time.Time) time.Dura
 	return in.recipients.Take(recipient, now)
 }
 
-func recipientOf(conn adapter.Connection, d *event.Delivery, now time.Time) string {
+func recipientOf(conn contract.Connection, d *event.Delivery, now time.Time) string {
 	var err error
 	defer routing.Recovered(&err)
 	call, err := conn.Call(d, now)

@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
-
-// ErrCannotGiveUp means that a delivery is not waiting in its lane. The error that wraps it says why.
-var ErrCannotGiveUp = errors.New("the delivery cannot be given up")
 
 // giveUpResult is the reply to a GiveUp.
 type giveUpResult struct {
@@ -18,13 +16,13 @@ type giveUpResult struct {
 }
 
 // GiveUp makes a pending delivery a dead letter. It returns before the letter is stored.
-func (c *Client) GiveUp(ctx context.Context, id, delivery string) error {
-	result, err := ask[giveUpResult](ctx, c, id, GiveUp{Delivery: delivery})
+func (c *Client) GiveUp(ctx context.Context, id, deliveryID string) error {
+	result, err := ask[giveUpResult](ctx, c, id, GiveUp{Delivery: deliveryID})
 	if errors.Is(err, peers.ErrUnsupported) {
 		result.Obstacle = "its integration runs on a node of an earlier release; finish the upgrade first"
 	}
 	if result.Obstacle != "" {
-		return fmt.Errorf("%w: %s", ErrCannotGiveUp, result.Obstacle)
+		return fmt.Errorf("%w: %s", delivery.ErrCannotGiveUp, result.Obstacle)
 	}
 	return err
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/delivery/latency"
@@ -56,7 +56,7 @@ type integration struct {
 	log   zerolog.Logger
 
 	entry   *registry.Entry // nil if the integration is deleted or not known here
-	conn    adapter.Connection
+	conn    contract.Connection
 	connErr error              // why the settings are invalid
 	tenant  string             // see event.Integration.Tenant
 	host    string             // see registry.Entry.Host

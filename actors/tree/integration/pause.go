@@ -3,7 +3,7 @@ package integration
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/pipeline/exchange"
@@ -29,7 +29,7 @@ func samePause(a, b *event.Pause) bool {
 
 // pauseItself pauses the integration after a response that only an admin can fix. Only probes are sent. The pause is
 // stored in the registry, so that admins see it and it survives a restart.
-func (in *integration) pauseItself(v adapter.Verdict) {
+func (in *integration) pauseItself(v contract.Verdict) {
 	p := event.Pause{Reason: exchange.Describe(v), By: event.PausedBySystem, At: in.cfg.Now().UTC()}
 	if was := in.paused; was != nil {
 		if was.Wanted() || was.Reason == p.Reason {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/event"
@@ -31,7 +31,7 @@ func (p *probes) forget() { *p = probes{running: p.running, outdated: true} }
 // result appears in the integration's health. It does not affect deliveries or the circuit breaker, and does not
 // keep the actor alive. No health probes are sent while the breaker is open, because it sends its own.
 func (in *integration) probe(holds hold.List) {
-	prober, ok := in.conn.(adapter.Prober)
+	prober, ok := in.conn.(contract.Prober)
 	if !ok || in.probes.running {
 		return
 	}
@@ -51,7 +51,7 @@ func (in *integration) probe(holds hold.List) {
 }
 
 // sendProbe starts a worker that probes the vendor. It returns false if no call slot is available.
-func (in *integration) sendProbe(prober adapter.Prober) bool {
+func (in *integration) sendProbe(prober contract.Prober) bool {
 	if in.queued { // deliveries have priority for the next slot
 		return false
 	}

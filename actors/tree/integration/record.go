@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery/circuit"
 	"github.com/wedsync/wedsync/actors/delivery/core"
@@ -22,8 +21,8 @@ func (in *integration) writeOf(t *core.Task) exchange.Write {
 }
 
 // noteRefusedWedding counts the first refusal of a write as evidence against the whole system, if the adapter blames that.
-func (in *integration) noteRefusedWedding(t *core.Task, v adapter.Verdict) {
-	if in.writesRecord(t.Delivery) && t.Retry.Refusal.Times == 0 && v.Kind != adapter.KindDead {
+func (in *integration) noteRefusedWedding(t *core.Task, v contract.Verdict) {
+	if in.writesRecord(t.Delivery) && t.Retry.Refusal.Times == 0 && v.Kind != contract.KindDead {
 		in.refusedWeddings = collect.AppendNew(in.refusedWeddings, t.Delivery.WeddingID)
 	}
 }

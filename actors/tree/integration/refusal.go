@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery/circuit"
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/event"
@@ -32,13 +32,13 @@ func (in *integration) isLastTry(t *core.Task, now time.Time) bool {
 }
 
 // retryRefused schedules the next attempt of a refused message, or dead-letters it.
-func (in *integration) retryRefused(now time.Time, t *core.Task, v adapter.Verdict) {
-	if v.Kind != adapter.KindRetry && in.isLastTry(t, now) {
+func (in *integration) retryRefused(now time.Time, t *core.Task, v contract.Verdict) {
+	if v.Kind != contract.KindRetry && in.isLastTry(t, now) {
 		in.giveUp(t, event.Dead, v.Reason, v.Detail)
 		return
 	}
 	r, onTrial := &t.Retry.Refusal, t.OnTrial()
-	r.Reason, r.Permanent = v.Reason, v.Kind != adapter.KindRetry
+	r.Reason, r.Permanent = v.Reason, v.Kind != contract.KindRetry
 	if !r.Permanent {
 		r.Times++
 		in.retry(now, t, v)
@@ -58,7 +58,7 @@ func (in *integration) retryRefused(now time.Time, t *core.Task, v adapter.Verdi
 }
 
 // countRefusal uses up one retry, and schedules the next. The last one is kept while nothing passes through the account.
-func (in *integration) countRefusal(now time.Time, r *core.Refusal, v adapter.Verdict) {
+func (in *integration) countRefusal(now time.Time, r *core.Refusal, v contract.Verdict) {
 	keepsLast := r.Times > 0 && r.Times+1 == len(in.cfg.Retry.Waits) && in.shared.State().Refusing()
 	if !keepsLast {
 		r.Times++
@@ -134,7 +134,7 @@ func lastDetail(t *core.Task) string {
 
 // describeRefusal returns the vendor's code and text for a refused message, without addresses.
 func describeRefusal(t *core.Task) string {
-	return exchange.Describe(adapter.Verdict{Reason: t.Retry.Refusal.Reason, Detail: circuits.WithoutAddresses(lastDetail(t))})
+	return exchange.Describe(contract.Verdict{Reason: t.Retry.Refusal.Reason, Detail: circuits.WithoutAddresses(lastDetail(t))})
 }
 
 // mayInclude reports whether a task's message may include another's text, which the vendor may have refused.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/event"
@@ -32,7 +32,7 @@ type suspect struct {
 
 // isServerError reports whether a failure may depend on the event. Any other status, or no response, indicates an outage.
 func isServerError(a *exchange.Result) bool {
-	return a.Verdict.Kind == adapter.KindRetry && a.Verdict.Fault && a.Attempt.Status == http.StatusInternalServerError
+	return a.Verdict.Kind == contract.KindRetry && a.Verdict.Fault && a.Attempt.Status == http.StatusInternalServerError
 }
 
 // isSuspect reports whether a task's failures alone are enough to open the breaker of a vendor that is otherwise reliable.
@@ -53,11 +53,11 @@ func (in *integration) updateSuspect(now time.Time, t *core.Task, a *exchange.Re
 		return
 	}
 	if first := s.task; first != t && in.isSuspect(first, now) {
-		first.Passed = a.Verdict.Kind == adapter.KindDelivered
+		first.Passed = a.Verdict.Kind == contract.KindDelivered
 		in.step(core.Hurry{Task: first, At: now}) // it goes first again
 	}
 	*s = suspect{}
-	if a.Verdict.Kind == adapter.KindDelivered && len(t.Attempts) > 0 {
+	if a.Verdict.Kind == contract.KindDelivered && len(t.Attempts) > 0 {
 		in.flakyUntil = now.Add(flakyFor)
 	}
 }
@@ -75,7 +75,7 @@ func (in *integration) failsAlone(t *core.Task, a *exchange.Result) bool {
 }
 
 // retryPassed schedules one of the last attempts of a task that fails alone, or dead-letters it.
-func (in *integration) retryPassed(now time.Time, t *core.Task, v adapter.Verdict) {
+func (in *integration) retryPassed(now time.Time, t *core.Task, v contract.Verdict) {
 	t.Retry.Spent++
 	wait, ok := in.cfg.Retry.Next(t.Retry.Spent, v.RetryAfter, rand.Float64())
 	if !ok || t.Retry.Spent >= lastAttempts {

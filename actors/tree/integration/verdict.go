@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/event"
@@ -35,7 +35,7 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 	in.noteCall(a, now)
 	d, v := t.Delivery, a.Verdict
 	t.Retry.Made++
-	if v.Kind != adapter.KindDelivered {
+	if v.Kind != contract.KindDelivered {
 		t.Attempts = append(t.Attempts[max(len(t.Attempts)+1-attemptsKept, 0):], a.Attempt)
 		in.log.Debug().Str("event_id", d.EventID).Str("channel", d.Channel).Str("vendor", d.Vendor).
 			Int("attempt", a.Attempt.Number).Str("verdict", v.Kind.String()).Str("reason", v.Reason).
@@ -66,10 +66,10 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 // countInHealth updates the success rate and the last error.
 func (in *integration) countInHealth(now time.Time, a *exchange.Result) {
 	v := a.Verdict
-	if v.Kind != adapter.KindInstead { // the attempt with the other body counts
-		in.rate.Add(now, v.Kind == adapter.KindDelivered)
+	if v.Kind != contract.KindInstead { // the attempt with the other body counts
+		in.rate.Add(now, v.Kind == contract.KindDelivered)
 	}
-	if v.Kind != adapter.KindDelivered {
+	if v.Kind != contract.KindDelivered {
 		in.lastError, in.lastErrorAt = v.Reason, a.Attempt.StartedAt
 	}
 }
@@ -85,12 +85,12 @@ func (in *integration) followVerdict(now time.Time, c call, a *exchange.Result) 
 		return
 	}
 	in.updateSuspect(now, t, a)
-	if v.Kind == adapter.KindPause && t.Pausing && in.breaker.State() == delivery.Closed {
-		v.Kind = adapter.KindRetry
+	if v.Kind == contract.KindPause && t.Pausing && in.breaker.State() == delivery.Closed {
+		v.Kind = contract.KindRetry
 		v.Fault = true // other deliveries have succeeded since, so this one is at fault
 	}
 	switch {
-	case v.Kind == adapter.KindPause:
+	case v.Kind == contract.KindPause:
 		t.Pausing = true
 		in.breaker.Refuse(now, a.Attempt.Probe, v.RetryAfter)
 	case a.Heard:
@@ -100,7 +100,7 @@ func (in *integration) followVerdict(now time.Time, c call, a *exchange.Result) 
 	}
 
 	switch v.Kind {
-	case adapter.KindDelivered:
+	case contract.KindDelivered:
 		in.refusedWeddings = nil
 		if t.Retry.Refusal.Times > 0 {
 			in.shared.RetrySucceeded(d.Agency)
@@ -119,24 +119,24 @@ func (in *integration) followVerdict(now time.Time, c call, a *exchange.Result) 
 		if !a.Unreported {
 			in.cover(c.covers, &carrier)
 		}
-	case adapter.KindDead:
+	case contract.KindDead:
 		if a.Attempt.Status == 0 {
 			in.giveUp(t, event.Dead, v.Reason, v.Detail)
 		} else {
 			in.reject(c, v)
 		}
-	case adapter.KindPause:
+	case contract.KindPause:
 		in.retryAt(t, now)
 		in.pauseItself(v)
-	case adapter.KindInstead:
+	case contract.KindInstead:
 		in.replaceBody(t, v)
-	case adapter.KindRetry:
+	case contract.KindRetry:
 		in.retry(now, t, v)
 	}
 }
 
 // reject dead-letters a delivery that the vendor has refused. It first marks the address as unreachable, if the vendor says so.
-func (in *integration) reject(c call, v adapter.Verdict) {
+func (in *integration) reject(c call, v contract.Verdict) {
 	in.inFlight++ // a handover must wait for the dead letter
 	mark := func(ctx context.Context) error { return in.cfg.Weddings.NoteVerdict(ctx, c.delivery, v) }
 	in.askWedding("marking an address as unreachable", mark, func() {
@@ -164,7 +164,7 @@ func (in *integration) updateBreaker(now time.Time, fault, probe bool) {
 }
 
 // retry schedules the next attempt, or dead-letters the delivery if its attempts are spent.
-func (in *integration) retry(now time.Time, t *core.Task, v adapter.Verdict) {
+func (in *integration) retry(now time.Time, t *core.Task, v contract.Verdict) {
 	policy, r := in.cfg.Retry, &t.Retry
 	jitter := rand.Float64()
 	if v.Instead != nil { // the replacement has failed, but the original may work later
@@ -204,7 +204,7 @@ func (in *integration) retryAt(t *core.Task, at time.Time) {
 }
 
 // replaceBody retries a delivery with the body that the verdict asks for. The same reason twice in a row dead-letters it.
-func (in *integration) replaceBody(t *core.Task, v adapter.Verdict) {
+func (in *integration) replaceBody(t *core.Task, v contract.Verdict) {
 	reason := cmp.Or(v.Reason, v.Kind.String())
 	if t.Replaced == reason {
 		in.giveUp(t, event.Dead, v.Reason, v.Detail)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
-	rules "github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 type fixedState struct {
@@ -65,7 +65,7 @@ func TestPartsOfAChangeWaitForEachOther(t *testing.T) {
 	t.Parallel()
 	q := timedQueue{t: t, now: time.Unix(1, 0)}
 	add := func(change uint16, copies int) {
-		statement := &rules.Statement{Stamp: event.Stamp{Accepted: int64(change)}}
+		statement := &facts.Statement{Stamp: event.Stamp{Accepted: int64(change)}}
 		q.add(requestFor(&keeper.Apply{Statement: statement, Part: &keeper.Part{Change: uint64(change), Copies: copies, Of: 15}}), q.now)
 	}
 	add(1, 4)
@@ -87,7 +87,7 @@ func TestLatePartWaitsOnlyInABacklogAndIfItIsTheFirst(t *testing.T) {
 	q := timedQueue{t: t, now: time.Unix(1, 0)}
 	add := func(change uint16, queued bool) {
 		part := &keeper.Part{Change: uint64(change), Copies: 5, Of: 15, Late: true, Queued: queued}
-		q.add(requestFor(&keeper.Apply{Statement: &rules.Statement{Stamp: event.Stamp{Accepted: int64(change)}}, Part: part}), q.now)
+		q.add(requestFor(&keeper.Apply{Statement: &facts.Statement{Stamp: event.Stamp{Accepted: int64(change)}}, Part: part}), q.now)
 	}
 	add(1, true)
 	q.expect(fixedState{}, 1, backlogWait) // the request that reads the wedding

@@ -7,7 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	_ "github.com/wedsync/wedsync/actors/adapter" // registers the vendors
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/brief/brieftest"
@@ -97,7 +98,7 @@ func (s *fixture) rows() []messaging.Row { return s.messenger().Table.Rows(s) }
 func (s *fixture) join(id, supplier string, kinds ...string) {
 	s.Join(id, supplier).Phone = "+49" + supplier
 	for _, kind := range kinds {
-		s.methods[id] = append(s.methods[id], tracking.Method{Address: tracking.Address{Integration: kind + supplier}, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address})
+		s.methods[id] = append(s.methods[id], tracking.Method{Address: tracking.Address{Integration: kind + supplier}, Kind: kind, AddressKind: contract.ReachByKind(kind).Address})
 	}
 }
 

@@ -38,7 +38,7 @@ type MessageContent struct {
 	Covers  []uint64              `json:"covers,omitempty"`  // the positions of other pending events that it can replace, given their notes
 	Ended   time.Time             `json:"ended,omitzero"`    // when the person was removed, or the wedding or the bookings were cancelled
 
-	Said `json:"said"`
+	tracking.SentValues `json:"said"`
 }
 
 // Content returns what the pending message that c identifies would say now, and changes nothing. It returns nil if the wedding does

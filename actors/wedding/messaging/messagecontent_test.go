@@ -16,7 +16,7 @@ func (s *fixture) attempt(c event.Content, timesOut bool) *messaging.MessageCont
 	to := []tracking.Address{{Integration: "email1"}}
 	content := s.messenger().Report(&messaging.Report{Step: begin, To: to, Content: c, Turn: &messaging.PendingMessage{}}, s.Now).Letter
 	if content.Skip == "" && !timesOut {
-		s.messenger().Report(&messaging.Report{Step: delivered, To: to, Content: c, Said: &content.Said}, s.Now)
+		s.messenger().Report(&messaging.Report{Step: delivered, To: to, Content: c, Said: &content.SentValues}, s.Now)
 	}
 	return content
 }

@@ -31,7 +31,7 @@ type MirroredState struct {
 
 // MirroredChange is the content of a notice of the kind NoticeStanding.
 type MirroredChange struct {
-	Standing
+	MirroredState
 	Participant string         `json:"participant"`
 	Previous    tracking.State `json:"previous,omitempty"`
 	// Sequence rises with each change. It follows the clock, so that it also rises after a deletion or a restore.
@@ -109,7 +109,7 @@ func (ms *Messenger) mirroredStates(dir reach.Directory, m *Mirror) (map[string]
 
 func (ms *Messenger) reportState(m *Mirror, id string, s MirroredState, answer *answers.Answer, now time.Time) {
 	m.Sequence = max(m.Sequence+1, now.UnixMicro())
-	change := &MirroredChange{Standing: s, Participant: id, Previous: m.Standings[id].State, Sequence: m.Sequence}
+	change := &MirroredChange{MirroredState: s, Participant: id, Previous: m.Standings[id].State, Sequence: m.Sequence}
 	ms.Queue.Add(Notice{Kind: NoticeStanding, Person: s.Person, Answer: answer, Standing: change, At: now})
 	collect.Put(&m.Standings, id, s)
 	if s.State == stateRemoved {

@@ -51,7 +51,7 @@ type Recipient struct {
 
 // Failure describes a value whose delivery was dead-lettered or skipped.
 type Failure struct {
-	Held
+	facts.DeliveredValue
 	Outcome event.Outcome `json:"outcome"`
 	Reason  string        `json:"reason"`
 }

@@ -14,6 +14,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ws"
@@ -58,9 +61,9 @@ func (a agency) awaitMail(address, text string) string {
 	})
 }
 
-func (a agency) awaitRowOf(id string, state wedding.State) (*wedding.Wedding, wedding.Row) {
+func (a agency) awaitRowOf(id string, state tracking.State) (*wedding.Wedding, messaging.Row) {
 	a.t.Helper()
-	row := testnode.Expect(a.Node, fmt.Sprint(state, " in ", id), func() (wedding.Row, bool) { row := a.onlyRow(id); return row, row.State == state })
+	row := testnode.Expect(a.Node, fmt.Sprint(state, " in ", id), func() (messaging.Row, bool) { row := a.onlyRow(id); return row, row.State == state })
 	w, err := a.System.Weddings().Get(a.t.Context(), id)
 	a.must(err)
 	return w, row
@@ -83,17 +86,17 @@ func TestASharedSupplierHearsFromEachAgency(t *testing.T) {
 		}
 	}
 
-	w, _ := product.awaitRowOf("r1", wedding.Delivered)
+	w, _ := product.awaitRowOf("r1", tracking.Delivered)
 	if status, page := product.try("POST /c/"+w.TokenAt("supplierId=42", "kim@cakes.test")+"/unsubscribe", ""); status != http.StatusOK || !strings.Contains(page, "Rosé Weddings") {
 		t.Fatalf("unsubscribing: %d %s", status, page)
 	}
 	rose.call("PATCH /api/weddings/r1", `{"place":"Rose Barn"}`)
 	lily.call("PATCH /api/weddings/l1", `{"place":"Lily Pond"}`)
 	product.awaitMail("kim@cakes.test", "Lily Pond")
-	product.awaitRowOf("r1", wedding.Unreachable)
-	w, _ = product.awaitRowOf("l1", wedding.Delivered)
+	product.awaitRowOf("r1", tracking.Unreachable)
+	w, _ = product.awaitRowOf("l1", tracking.Delivered)
 
-	product.must(product.System.Weddings().Answer(t.Context(), "l1", "supplierId=42", w.Version, wedding.Answer{Via: "link", Declined: true, Comment: "On holiday"}))
+	product.must(product.System.Weddings().Answer(t.Context(), "l1", "supplierId=42", w.Version, answers.Answer{Via: "link", Declined: true, Comment: "On holiday"}))
 	product.awaitMail("uma@lily.test", "On holiday")
 	if status, body := rose.try("POST /api/preflight?days=60", ""); status >= 300 {
 		t.Fatalf("sending the preflight: %d %s", status, body)
@@ -114,20 +117,20 @@ func TestAReplyGoesToTheAgencyThatWroteLast(t *testing.T) {
 	product, rose, _ := openAgencies(t)
 	for _, id := range []string{"r1", "l1"} {
 		product.call("PUT /api/weddings/"+id+"/participants/42", `{"name":"Kim","mobile":%q}`, rosaPhone)
-		product.awaitRowOf(id, wedding.Delivered)
+		product.awaitRowOf(id, tracking.Delivered)
 	}
 	if got := string(product.received(product.sims.SMS, 2).Body); !strings.Contains(got, "Lily") {
 		t.Errorf("lily's text is %s", got)
 	}
 	product.text(rosaPhone, "Which door?")
 	rose.call("PATCH /api/weddings/r1", `{"start":%q}`, rose.day(31))
-	testnode.Expect(product.Node, "the new date", func() (wedding.Row, bool) {
+	testnode.Expect(product.Node, "the new date", func() (messaging.Row, bool) {
 		row := product.onlyRow("r1")
 		return row, row.Holds["start"] == rose.day(31)
 	})
 	product.text(rosaPhone, "That is tight")
-	product.wantWords("l1", wedding.Delivered, "Which door?(?)", "(?)")
-	product.wantWords("r1", wedding.Delivered, "(?)", "That is tight(?)")
+	product.wantWords("l1", tracking.Delivered, "Which door?(?)", "(?)")
+	product.wantWords("r1", tracking.Delivered, "(?)", "That is tight(?)")
 }
 
 func TestWhatsAppAndSlackNameTheAgency(t *testing.T) {
@@ -152,14 +155,14 @@ func TestAnAgencyCannotUndoAStop(t *testing.T) {
 	product, rose, lily := openAgencies(t)
 	for id, a := range map[string]agency{"r1": rose, "l1": lily} {
 		a.call("PUT /api/weddings/"+id+"/participants/1", `{"name":"Ida","mobile":%q}`, rosaPhone)
-		product.awaitRowOf(id, wedding.Delivered)
+		product.awaitRowOf(id, tracking.Delivered)
 	}
 	product.text(rosaPhone, "STOP")
-	product.awaitRowOf("l1", wedding.Unreachable)
+	product.awaitRowOf("l1", tracking.Unreachable)
 	if status, body := rose.try("PUT /api/weddings/r1/recipients/1/address", `{"address":"`+rosaPhone+`"}`); status < 400 || status >= 500 || !strings.Contains(body, "asked for no more messages") {
 		t.Errorf("entering the number again: %d %s", status, body)
 	}
-	if row := product.onlyRow("l1"); row.State != wedding.Unreachable {
+	if row := product.onlyRow("l1"); row.State != tracking.Unreachable {
 		t.Errorf("lily's supplier is %s", row.State)
 	}
 }
@@ -168,13 +171,13 @@ func TestAWeddingMovesWithoutItsCorrespondence(t *testing.T) {
 	t.Parallel()
 	product, rose, lily := openAgencies(t)
 	product.call("PUT /api/weddings/r1/participants/42", `{"name":"Kim","mobile":%q}`, rosaPhone)
-	w, _ := product.awaitRowOf("r1", wedding.Delivered)
+	w, _ := product.awaitRowOf("r1", tracking.Delivered)
 	if got := rose.call("PATCH /api/weddings/r1?dryRun=true", `{"start":%q}`, rose.day(31)); !strings.Contains(got.text, `"notified":[{"participant":"42"`) {
 		t.Errorf("the dry run is %s", got.text)
 	}
-	product.must(product.System.Weddings().Answer(t.Context(), "r1", "supplierId=42", w.Version, wedding.Answer{Via: wedding.ViaPhone, By: "person:Secret/1", Comment: "Secret commission"}))
+	product.must(product.System.Weddings().Answer(t.Context(), "r1", "supplierId=42", w.Version, answers.Answer{Via: answers.ViaPhone, By: "person:Secret/1", Comment: "Secret commission"}))
 	product.text(rosaPhone, "Secret fee")
-	product.wantWords("r1", wedding.StateConfirmed, "Secret commission", "Secret fee")
+	product.wantWords("r1", tracking.StateConfirmed, "Secret commission", "Secret fee")
 	product.call("PUT /api/weddings/r1/agency", `{"agency":"lily"}`)
 	if got := lily.get("weddings/r1/recipients").text; strings.Contains(got, "Secret") || !strings.Contains(got, `"confirmed"`) || !strings.Contains(got, `"needsAttention":true`) {
 		t.Errorf("lily sees %s", got)
@@ -189,14 +192,14 @@ func TestAnAgencyHasItsOwnBudgetAndRules(t *testing.T) {
 	for _, a := range []agency{rose, lily} {
 		id := a.get("weddings").Items[0].ID
 		a.call("PUT /api/weddings/"+id+"/participants/1", `{"name":"Ida","email":"ida@%s.test"}`, id)
-		product.awaitRowOf(id, wedding.Delivered)
+		product.awaitRowOf(id, tracking.Delivered)
 		a.call("PATCH /api/weddings/"+id, `{"place":"Barn"}`)
 	}
-	if w, row := product.awaitRowOf("r1", wedding.Failed); row.Reason != event.ReasonBudget || w.Planned {
+	if w, row := product.awaitRowOf("r1", tracking.Failed); row.Reason != event.ReasonBudget || w.Planned {
 		t.Errorf("rose's supplier is %+v, and reminders are %v", row, w.Planned)
 	}
 	product.awaitMail("ida@l1.test", "Barn")
-	if w, _ := product.awaitRowOf("l1", wedding.Delivered); !w.Planned {
+	if w, _ := product.awaitRowOf("l1", tracking.Delivered); !w.Planned {
 		t.Error("lily has no reminders")
 	}
 	product.call("PATCH /api/settings", `{"movedBy":"anyone"}`)
@@ -233,7 +236,7 @@ func TestAnAgencyIsExportedAndErased(t *testing.T) {
 	for id, a := range map[string]agency{"r1": rose, "l1": lily} {
 		a.call("PUT /api/weddings/"+id+"/participants/1", `{"name":"Ida of %s","email":"ida@flowers.test"}`, id)
 		a.call("PATCH /api/weddings/2", `{"couple":"Second of %s"}`, id)
-		product.awaitRowOf(id, wedding.Delivered)
+		product.awaitRowOf(id, tracking.Delivered)
 	}
 	data := product.get("agencies/rose/data").text
 	for text, want := range map[string]bool{"Couple of rose": true, "Second of r1": true, "ida@flowers.test": true, "of lily": false, "of l1": false, agencyKey: false} {

@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/access"
@@ -83,8 +84,8 @@ func (a agency) everythingStored() string {
 // declineWith makes a wedding's only supplier decline, and waits until the planner has her comment.
 func (a agency) declineWith(id, comment, planner string) {
 	a.t.Helper()
-	w, row := a.awaitRowOf(id, wedding.Delivered)
-	a.must(a.System.Weddings().Answer(a.t.Context(), id, row.Person, w.Version, wedding.Answer{Via: "link", Declined: true, Comment: comment}))
+	w, row := a.awaitRowOf(id, tracking.Delivered)
+	a.must(a.System.Weddings().Answer(a.t.Context(), id, row.Person, w.Version, answers.Answer{Via: "link", Declined: true, Comment: comment}))
 	a.awaitMail(planner, comment)
 }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
@@ -125,7 +125,7 @@ func TestALateNoteIsSentWithCurrentFactsInTheAgencysName(t *testing.T) {
 	const address, fields = "kim@cakes.test", `"coupleId":"r1","ceremonyTime":%q,"venue":%q,"notes":%q`
 	product, _, _ := openAgencies(t)
 	product.call("PUT /api/weddings/r1/participants/31", `{"name":"Kim","email":%q}`, address)
-	product.awaitRowOf("r1", wedding.Delivered)
+	product.awaitRowOf("r1", tracking.Delivered)
 	product.emit("supplier:dashboard:31", "timeline.updated", 0, fields, product.day(30), "Quarry", "")
 	product.flush()
 	product.emit("supplier:dashboard:31", "timeline.updated", time.Hour, fields, product.day(30), "Barn", "Use the side door")
@@ -149,8 +149,8 @@ func TestWithAFullStoreOnlyParticipantsGetMailInTheAgencysName(t *testing.T) {
 	product, _, _ := openAgencies(t, func(c *node.Config) { c.Log.WeddingBytes = 16 << 20 })
 	product.call("PUT /api/weddings/r1/participants/31", `{"name":"Kim","email":"kim@cakes.test"}`)
 	product.call("PUT /api/weddings/w1/participants/32", `{"name":"Ola","email":"ola@cars.test"}`)
-	product.awaitRowOf("r1", wedding.Delivered)
-	product.awaitRowOf("w1", wedding.Delivered)
+	product.awaitRowOf("r1", tracking.Delivered)
+	product.awaitRowOf("w1", tracking.Delivered)
 	product.fillWeddingStore()
 
 	const change = `{"type":"timeline.updated","payload":{"coupleId":"r1","ceremonyTime":%q,"venue":"Quarry"}}`

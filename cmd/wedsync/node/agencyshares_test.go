@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
@@ -32,14 +33,14 @@ func TestAnAgencyUsesOnlyItsShareOfACeiling(t *testing.T) {
 	product.limitMail(event.Limits{PerDay: 8})
 	for id, a := range map[string]agency{"r1": rose, "l1": lily} {
 		a.call("PUT /api/weddings/"+id+"/participants/1", `{"name":"Ida","email":"ida@%s.test"}`, id)
-		product.awaitRowOf(id, wedding.Delivered)
+		product.awaitRowOf(id, tracking.Delivered)
 	}
 	for range 8 {
 		rose.try("POST /api/preflight", "")
 	}
 	product.awaitDeadLetters(5, "the agency has used up its 4 messages")
 	rose.call("PATCH /api/weddings/r1", `{"start":%q}`, rose.day(3))
-	product.awaitRowOf("r1", wedding.Failed)
+	product.awaitRowOf("r1", tracking.Failed)
 	_, visit := product.colleague("pia", "planner", "rose")
 	_, page := visit("/admin/wedding/r1")
 	_, list := visit("/admin/weddings")
@@ -65,7 +66,7 @@ func TestASpentBudgetStopsPreflightsButNotAPlannersAlerts(t *testing.T) {
 	product, rose, _ := openAgencies(t)
 	product.call("PATCH /api/agencies/rose", `{"messagesPerDay":2}`)
 	rose.call("PUT /api/weddings/r1/participants/1", `{"name":"Ida","mobile":%q}`, rosaPhone)
-	product.awaitRowOf("r1", wedding.Delivered)
+	product.awaitRowOf("r1", tracking.Delivered)
 	for range 3 {
 		rose.try("POST /api/preflight", "")
 	}

@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -20,7 +21,7 @@ func openBookedStudio(t *testing.T) agency {
 	a := openStudio(t, func(c *node.Config) { c.Planner.Email = "planner@studio.test" })
 	for role, supplier := range map[string]string{"photos": "pia", "flowers": "flo"} {
 		a.engage("w1", role, supplier)
-		a.answer(supplier, wedding.Answer{Via: "link"})
+		a.answer(supplier, answers.Answer{Via: "link"})
 	}
 	return a
 }
@@ -39,7 +40,7 @@ func TestThePlannerLearnsThatASupplierHasCancelled(t *testing.T) {
 	pia := a.asSupplier("pia")
 	pia.stateBooking("pia", "cancelled", "")
 	a.awaitMail("planner@studio.test", "is not coming")
-	a.answer("pia", wedding.Answer{Via: "link"})
+	a.answer("pia", answers.Answer{Via: "link"})
 	a.stateBooking("pia", "cancelled", "") // the product repeats it
 	a.wantRowTexts("w1", "photos", `"state":"booking_cancelled"`, `"by":"supplier"`, "!callTimes", "!untold")
 	a.wantFindings("1/2 declined")
@@ -72,7 +73,7 @@ func TestThePlannerLearnsThatOneOfTwoBookingsIsCancelled(t *testing.T) {
 	a.asSupplier("pia").stateBooking("pia", "cancelled", `,"bookingId":"day"`)
 	a.stateBooking("pia", "cancelled", `,"bookingId":"day"`) // the product repeats it
 	a.awaitMail("planner@studio.test", "may not be coming")
-	a.answer("pia", wedding.Answer{Via: "link"})
+	a.answer("pia", answers.Answer{Via: "link"})
 	a.wantFindings("2/2 conflict")
 	a.wantTexts("what needs the planner", a.get("attention").text, "One booking of pia is cancelled")
 	var alerts []string
@@ -180,7 +181,7 @@ func TestUndoingAConfirmationCancelsOnlyThatBooking(t *testing.T) {
 	a.stateBooking("pia", "cancelled", `,"bookingId":"b1"`)
 	a.must(a.emitWithClaims(ownersClaim("coupleId", "w1"), "supplier:dashboard:pia", "booking.confirmed", `"coupleId":"w1","bookingId":"b1"`))
 	a.stateBooking("flo", "confirmed", `,"bookingId":"b1"`)
-	a.answer("flo", wedding.Answer{Via: "link"})
+	a.answer("flo", answers.Answer{Via: "link"})
 	a.step("POST w1/conflicts/booking:b1/undo", "")
 	for _, ev := range a.events("supplier:dashboard:flo") {
 		a.wantTexts("an event for the florist", ev.Type, "!booking.cancelled")
@@ -219,7 +220,7 @@ func TestAVenuesEditLeavesAWeddingCancelled(t *testing.T) {
 	mails := v.mailCount()
 	v.sendWebhooks(v.sim, v.staff(40, 19, 22, 64)...)
 	w := v.get("weddings/w1")
-	if w.Status != wedding.Cancelled || len(w.Conflicts) != 1 || !strings.Contains(w.Conflicts[0].OtherValue, "T21:00") {
+	if w.Status != facts.Cancelled || len(w.Conflicts) != 1 || !strings.Contains(w.Conflicts[0].OtherValue, "T21:00") {
 		t.Errorf("the wedding is %s", w.text)
 	}
 	v.wantMailCount(mails)

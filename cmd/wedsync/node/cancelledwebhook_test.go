@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -24,15 +24,15 @@ func TestASystemThatWasNeverWrittenToLeavesAWeddingCancelled(t *testing.T) {
 	}
 	cancel := vendors.Webhook{Type: "wedding.cancelled", Data: map[string]any{"coupleId": "w1"}}
 	a.sendWebhooks(crm, cancel)
-	a.wantTexts("the status after its own cancellation", a.get("weddings/w1").Status, wedding.Cancelled)
-	a.wantTexts("the status after it has taken that back", move("ceremonyTime", a.day(39)).Status, wedding.Planned)
+	a.wantTexts("the status after its own cancellation", a.get("weddings/w1").Status, facts.Cancelled)
+	a.wantTexts("the status after it has taken that back", move("ceremonyTime", a.day(39)).Status, facts.Planned)
 
 	a.editFacts(`{"status":"cancelled"}`)
 	a.sendWebhooks(crm, cancel) // repeating the planner's cancellation does not make it the system's own
 	a.advanceTo(a.now().Add(time.Hour))
 	start, mails := a.get("weddings/w1").Start, len(a.mailsTo("pia@"))
 	for _, c := range [][2]string{{"ceremonyTime", "soon"}, {"weddingDate", a.day(42)[:10]}, {"ceremonyTime", a.day(41)}} {
-		if w := move(c[0], c[1]); w.Status != wedding.Cancelled || w.Start != start {
+		if w := move(c[0], c[1]); w.Status != facts.Cancelled || w.Start != start {
 			t.Fatalf("after the %s %s, the wedding is %s", c[0], c[1], w.text)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -66,7 +68,7 @@ func TestWeeksOfPlanning(t *testing.T) {
 		t.Errorf("the night's changes are not one mail: %.1500q", all)
 	}
 
-	a.answer("band", wedding.Answer{Via: "link"})
+	a.answer("band", answers.Answer{Via: "link"})
 	a.advanceTo(monday.Add(2 * day))
 	a.wantMailAt(monday.Add(2*day+7*time.Hour), rosaMail, "Reminder") // it became due in her quiet hours
 
@@ -111,10 +113,10 @@ func TestANodeSettlesWhileAVendorIsDown(t *testing.T) {
 	fix := a.sims.Email.Faults().Add(vendors.Fault{Status: 421})
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"email":%q}`, rosaMail)
 	a.advanceTo(a.now().Add(5 * time.Second))
-	a.wantState("rosa", wedding.StatePending)
+	a.wantState("rosa", tracking.StatePending)
 	fix()
 	a.advanceTo(a.now().Add(time.Hour))
-	a.wantState("rosa", wedding.Delivered)
+	a.wantState("rosa", tracking.Delivered)
 }
 
 func TestANodeDoesNotSettleDuringACall(t *testing.T) {

@@ -10,7 +10,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -282,8 +283,8 @@ func (c Config) WithDefaults() Config {
 		c.Delivery.RetryWaits = delivery.RetryPolicy{}.WithDefaults().Waits
 	}
 	c.Contacts.Country = strings.ToUpper(c.Contacts.Country)
-	c.Preflight = PreflightConfig(wedding.PreflightSchedule(c.Preflight).WithDefaults())
-	c.Reminders = RemindersConfig(wedding.Reminders(c.Reminders).WithDefaults())
+	c.Preflight = PreflightConfig(readiness.PreflightSchedule(c.Preflight).WithDefaults())
+	c.Reminders = RemindersConfig(messaging.Reminders(c.Reminders).WithDefaults())
 	c.Owners = OwnersConfig(event.OwnerLimits(c.Owners).WithDefaults())
 	a := &c.Alerts
 	a.Every = cmp.Or(a.Every, alerts.DefaultEvery)

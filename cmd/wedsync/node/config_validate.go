@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/placeholder"
@@ -316,13 +316,13 @@ func (c TracingConfig) validate(v *validator) {
 }
 
 func (c PreflightConfig) validate(v *validator) {
-	if (wedding.PreflightSchedule{At: c.At}).WithDefaults().Validate() != nil {
+	if (readiness.PreflightSchedule{At: c.At}).WithDefaults().Validate() != nil {
 		v.wrong("preflight.at", c.At, `is not a time of day; use a value such as "07:00"`)
 	}
-	if (wedding.PreflightSchedule{TimeZone: c.TimeZone}).WithDefaults().Validate() != nil {
+	if (readiness.PreflightSchedule{TimeZone: c.TimeZone}).WithDefaults().Validate() != nil {
 		v.wrong("preflight.timeZone", c.TimeZone, "is not a time zone; use a name such as Europe/Berlin")
 	}
-	between(v, "preflight.days", c.Days, 1, wedding.MaxPreflightDays)
+	between(v, "preflight.days", c.Days, 1, readiness.MaxPreflightDays)
 }
 
 func (c ContactsConfig) validate(v *validator) {

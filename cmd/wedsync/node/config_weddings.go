@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // WeddingsConfig configures how the facts of weddings are merged and passed on.
@@ -46,7 +46,7 @@ func (c FactOwnersConfig) byFact() map[string]string {
 func (c WeddingsConfig) validate(v *validator) {
 	owners := c.FactOwners.byFact()
 	for _, fact := range slices.Sorted(maps.Keys(owners)) {
-		if wedding.CheckOwners(map[string]string{fact: owners[fact]}) != nil {
+		if facts.CheckOwners(map[string]string{fact: owners[fact]}) != nil {
 			v.wrong("weddings.factOwners."+fact, owners[fact], "is not a source; use api, client, webhook, webhook:<integration> or anyone")
 		}
 	}

@@ -8,7 +8,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // addBaker adds a supplier whose contact has a role, through another wedding.
@@ -20,7 +23,7 @@ func (a agency) addBaker(id string) {
 
 func (a agency) setContactRole(id, role string) {
 	a.t.Helper()
-	a.call("PATCH /api/contacts/"+registry.ContactID(wedding.Owner{wedding.SupplierVar: id}), `{"role":%q}`, role)
+	a.call("PATCH /api/contacts/"+registry.ContactID(facts.Owner{facts.SupplierVar: id}), `{"role":%q}`, role)
 }
 
 // confirmLastMail checks that a supplier has an unconfirmed mail with some texts, and confirms it.
@@ -32,8 +35,8 @@ func (a agency) confirmLastMail(id string, texts ...string) {
 		a.t.Fatalf("%s has no mail", id)
 	}
 	a.wantTexts("the last mail to "+id, mails[len(mails)-1], texts...)
-	a.wantState(id, wedding.Delivered)
-	a.answer(id, wedding.Answer{Via: "link"})
+	a.wantState(id, tracking.Delivered)
+	a.answer(id, answers.Answer{Via: "link"})
 }
 
 func TestARoleFollowsTheContact(t *testing.T) {
@@ -52,13 +55,13 @@ func TestARoleFollowsTheContact(t *testing.T) {
 	a.confirmLastMail("given", "Boathouse")
 
 	a.call("PUT /api/weddings/w1/participants/added", "%s", a.get("weddings/w1/participants/added").text)
-	a.wantState("added", wedding.StateConfirmed)
+	a.wantState("added", tracking.StateConfirmed)
 	for _, id := range []string{"added", "implied", "given"} {
 		a.setContactRole(id, "barista")
 	}
 	a.confirmLastMail("added", "Brew coffee")
 	a.confirmLastMail("implied", "Brew coffee")
-	if role := a.wantState("given", wedding.StateConfirmed).Role; role != "driver" {
+	if role := a.wantState("given", tracking.StateConfirmed).Role; role != "driver" {
 		t.Errorf("the given role has become %q", role)
 	}
 	a.wantTexts("the warnings", a.get("weddings/w1/schedule").text, "Nobody is hired as patissier")
@@ -97,11 +100,11 @@ func TestALineMeansTheSamePastedAndPublished(t *testing.T) {
 	lines := []string{"10:00 am Amber's hair", "2:45-3:15 p.m. Toasts", "16:00 am See", "16.30 Uhr Kaffee", "7 pm - Supper", "12:30 AM Taxis"}
 	const want = "10:00+0 0 Amber's hair, 14:45+0 30 Toasts, 16:00+0 0 am See, 16:30+0 0 Kaffee, 19:00+0 0 Supper, 00:30+1 0 Taxis"
 	check := func(how string, r reply) {
-		var sheet wedding.RunSheet
+		var sheet runsheet.RunSheet
 		a.must(event.Decode([]byte(r.text), &sheet))
 		var items []string
 		for _, item := range sheet.Items {
-			if item.ID != wedding.Ceremony {
+			if item.ID != facts.Ceremony {
 				items = append(items, fmt.Sprintf("%s%+d %d %s", item.Time, item.Day, item.Duration, item.Title))
 			}
 		}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 )
 
 func TestADraftIsSentWithItsNoteToThoseWhomItConcerns(t *testing.T) {
@@ -50,6 +50,6 @@ func TestWithoutAnAddressThePlannersAreNotified(t *testing.T) {
 	a.call("POST /api/people", `{"name":"Elise","email":"elise@agency.test","role":"planner","quiet":true}`)
 	a.call("PUT /api/weddings/w1/participants/7", `{"name":"Ivy","email":"ivy@crew.test"}`)
 	a.flush()
-	a.answer("7", wedding.Answer{Declined: true, Comment: "I am abroad.", Via: "link"})
+	a.answer("7", answers.Answer{Declined: true, Comment: "I am abroad.", Via: "link"})
 	a.wantTexts("the planner's mail", a.awaitMail("elise@agency.test", "I am abroad."), "Reply-To: <ivy@crew.test>")
 }

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // step sends a request about a wedding, and waits for the messages that follow from it.
@@ -33,7 +34,7 @@ func openTwins(t *testing.T, day int) agency {
 	t.Helper()
 	a := openStudio(t)
 	a.engage("w1", "baker", "tuva")
-	a.answer("tuva", wedding.Answer{Via: "link"})
+	a.answer("tuva", answers.Answer{Via: "link"})
 	a.step("PATCH w2", `{"couple":"Noor & Sam","start":%q,"place":"Boathouse"}`, a.day(day))
 	a.engage("w2", "baker", "tuva")
 	return a
@@ -142,7 +143,7 @@ func TestDeletingADoubtfulTwinFlagsEverySimilarWedding(t *testing.T) {
 func TestADuplicatesHeldMessagesAreNotSent(t *testing.T) {
 	t.Parallel()
 	forEachWayToTidy(t, 40, func(a agency, tidy func()) {
-		a.call("PATCH /api/contacts/"+registry.ContactID(wedding.Owner{"supplierId": "tuva"}), `{"timeZone":"UTC","quietHours":{"from":"11:00","to":"18:00"}}`)
+		a.call("PATCH /api/contacts/"+registry.ContactID(facts.Owner{"supplierId": "tuva"}), `{"timeZone":"UTC","quietHours":{"from":"11:00","to":"18:00"}}`)
 		a.step("PATCH w2", `{"place":"Granary"}`)
 		a.step("DELETE w2/participants/baker", "")
 		tidy()

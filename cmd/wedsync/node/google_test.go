@@ -14,7 +14,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -123,13 +124,13 @@ func (p photographer) wantEntries(want ...string) {
 }
 
 // wantCalendarRow checks the state of pia's calendar in the planner's table of a wedding.
-func (a agency) wantCalendarRow(id string, want wedding.State) {
+func (a agency) wantCalendarRow(id string, want tracking.State) {
 	a.t.Helper()
 	testnode.Expect(a.Node, "the calendar's row to be "+string(want), func() (string, bool) {
-		var table struct{ Items []wedding.Row }
+		var table struct{ Items []messaging.Row }
 		text := a.get("weddings/" + id + "/recipients").text
 		a.must(json.Unmarshal([]byte(text), &table))
-		return text, slices.ContainsFunc(table.Items, func(r wedding.Row) bool {
+		return text, slices.ContainsFunc(table.Items, func(r messaging.Row) bool {
 			return r.Name == "Google Calendar" && r.Participant == "pia" && r.State == want
 		})
 	})
@@ -164,13 +165,13 @@ func TestAGoogleCalendarFollowsItsOwnersWeddings(t *testing.T) {
 	p.call("PUT /api/weddings/past/participants/pia", `{}`)
 	p.connect(piasAccount)
 	p.wantEntries(firstEntry)
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 
 	p.call("PATCH /api/weddings/w1", `{"start":%q}`, p.day(41))
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
 	p.emit("couple:updates:w1", "timeline.updated", 0, `"coupleId":"w1","venue":"Barn"`) // it is not routed to her
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Barn")
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 	for _, days := range [][2]int{{-20, -19}, {41, 41}} { // a mistake and its correction; wantEntries rounds toward zero
 		day, shown := days[0], days[1]
 		p.call("PATCH /api/weddings/w1", `{"start":%q,"past":true}`, p.day(day))
@@ -209,14 +210,14 @@ func TestAGoogleCalendarHasItsOwnersTimes(t *testing.T) {
 	p.wantEntries("Noor & Sam, 39, 17:00-18:00, Boathouse, Deck", "Noor & Sam, 40, 15:00-16:45, Boathouse, Deck")
 	p.call(schedule, `{"items":{"rehearsal":{"title":"Rehearsal","time":"17:00","day":-1,"duration":60,"participants":["cake"]}}}`)
 	p.wantEntries("Noor & Sam, 40, 15:00-16:45, Boathouse, Deck")
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 }
 
 func TestAGoogleCalendarCountsTowardTheObjectives(t *testing.T) {
 	t.Parallel()
 	p := openPhotographer(t)
 	p.connect(piasAccount)
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 	p.emit("supplier:dashboard:pia", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, p.day(41))
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
 	testnode.Expect(p.Node, "the introduction, and the change with the end that has followed it", func() (string, bool) {
@@ -231,7 +232,7 @@ func TestAGoogleCalendarOutlastsARateLimit(t *testing.T) {
 	limited := p.google.Faults().Add(vendors.Fault{Code: "rateLimitExceeded"})
 	p.connect(piasAccount)
 	testnode.Expect(p.Node, "a second attempt", func() (vendors.Counts, bool) { c := p.google.Counts(); return c, c.Refused > 1 })
-	p.wantCalendarRow("w1", wedding.StatePending)
+	p.wantCalendarRow("w1", tracking.StatePending)
 	if pause := p.integration().Paused; pause != nil {
 		t.Errorf("it is paused: %+v", pause)
 	}
@@ -245,7 +246,7 @@ func TestRevokedGoogleAccessIsReportedToBoth(t *testing.T) {
 	p := openPhotographer(t)
 	p.call("PUT /api/integrations/pias-mail", `{"vendor":"email","account":"email","owner":{"supplierId":"pia"},"settings":{"to":"pia@example.com"}}`)
 	p.connect(piasAccount)
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 	before := p.integration()
 	p.google.Revoke()
 	p.advanceTo(p.now().Add(day)) // nothing needs to change for it to be noticed
@@ -254,7 +255,7 @@ func TestRevokedGoogleAccessIsReportedToBoth(t *testing.T) {
 	p.wantText(p.calendarPage(), "Please connect it again")
 	p.wantText(p.page(p.browser.Get(p.URL()+"/portal")), "Please connect it again")
 	p.wantText(p.get("incidents").text, "Google Calendar has been rejecting requests")
-	p.wantCalendarRow("w1", wedding.Unreachable)
+	p.wantCalendarRow("w1", tracking.Unreachable)
 	_, preflight := p.try("GET /api/preflight?days=60", "")
 	p.wantText(preflight, "Ask the supplier to connect it again")
 	p.advanceTo(p.now().Add(time.Hour))
@@ -263,7 +264,7 @@ func TestRevokedGoogleAccessIsReportedToBoth(t *testing.T) {
 	p.call("PATCH /api/weddings/w1", `{"start":%q}`, p.day(41))
 	p.connect(piasAccount)
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 	if after := p.integration(); after.ID != before.ID || len(p.google.Calendars(piasAccount)) != 1 {
 		t.Errorf("%s has replaced %s, and the account has %v", after.ID, before.ID, p.google.Calendars(piasAccount))
 	}
@@ -282,7 +283,7 @@ func TestADeletedGoogleCalendarIsReplacedOnRequest(t *testing.T) {
 	}
 	p.connect(piasAccount)
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 }
 
 func TestDisconnectingDeletesTheGoogleCalendar(t *testing.T) {
@@ -316,7 +317,7 @@ func TestAnErasureReachesTheGoogleCalendarAfterAnOutage(t *testing.T) {
 	p.call("PUT /api/weddings/w2/participants/pia", `{}`)
 	p.connect(piasAccount)
 	p.wantEntries("Ada & Bo, 50, 14:00-15:00, ", firstEntry)
-	p.wantCalendarRow("w1", wedding.Delivered)
+	p.wantCalendarRow("w1", tracking.Delivered)
 	recovered := p.google.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	for range 2 { // a repeat must not erase the removal
 		p.call("POST /api/weddings/w1/erase", "{}")
@@ -367,8 +368,8 @@ func TestOneGoogleCalendarHasTheWeddingsOfTwoAgencies(t *testing.T) {
 	rose.call("PATCH /api/weddings/r1", `{"place":"Rose Barn"}`)
 	lily.call("PATCH /api/weddings/l1", `{"place":"Lily Pond"}`)
 	p.wantEntries("Couple of lily, 50, 14:00-15:00, Lily Pond", "Couple of rose, 30, 14:00-15:00, Rose Barn")
-	rose.wantCalendarRow("r1", wedding.Delivered)
-	lily.wantCalendarRow("l1", wedding.Delivered)
+	rose.wantCalendarRow("r1", tracking.Delivered)
+	lily.wantCalendarRow("l1", tracking.Delivered)
 	if all := google.Calendars(piasAccount); len(all) != 1 {
 		t.Errorf("her account has %v", all)
 	}
@@ -378,7 +379,7 @@ func TestOneGoogleCalendarHasTheWeddingsOfTwoAgencies(t *testing.T) {
 	google.Revoke()
 	lily.call("PATCH /api/weddings/l1", `{"place":"Tent"}`)
 	p.awaitPause(event.ReasonRevoked)
-	lily.wantCalendarRow("l1", wedding.Unreachable)
+	lily.wantCalendarRow("l1", tracking.Unreachable)
 	_, preflight := lily.try("GET /api/preflight?days=60", "")
 	p.wantText(preflight, "Is no longer connected")
 }

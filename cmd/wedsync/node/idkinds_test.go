@@ -10,16 +10,16 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // writeRow carries out one write of the outbox.
 func (a agency) writeRow(key, operation, id, fields string, args ...any) {
 	a.t.Helper()
-	w := api.Write{Operation: operation, ID: id}
+	w := mirror.Write{Operation: operation, ID: id}
 	a.must(json.Unmarshal(fmt.Appendf(nil, "{"+fields+"}", args...), &w.Fields))
 	a.Do(func() {
-		refusals, err := a.Mirror(a.t.Context(), api.Writes{Wedding: key, List: []api.Write{w}})
+		refusals, err := a.Mirror(a.t.Context(), mirror.Writes{Wedding: key, List: []mirror.Write{w}})
 		a.must(errors.Join(append(refusals, err)...))
 	})
 	a.flush()

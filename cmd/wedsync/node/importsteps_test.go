@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 // importStep imports a file, waits an hour, and returns the report and the addresses of the messages that it lists.
-func (a agency) importStep(in api.Import, file string) (report api.ImportReport, listed string) {
+func (a agency) importStep(in importer.Import, file string) (report importer.ImportReport, listed string) {
 	a.t.Helper()
 	in.File, in.Checked = []byte(file), true
 	body, _ := json.Marshal(in)
@@ -41,7 +41,7 @@ w5,Di & Em,%s,Forge,,Duo,duo@example.org,
 `, a.day(50), a.day(57), a.day(64), a.day(-9))
 	step := func(name, want string, mails int) {
 		t.Helper()
-		if _, listed := a.importStep(api.Import{Step: name}, file); listed != want {
+		if _, listed := a.importStep(importer.Import{Step: name}, file); listed != want {
 			t.Fatalf("%s lists %q, want %q", name, listed, want)
 		}
 		a.wantMailCount(mails)
@@ -72,11 +72,11 @@ func TestALayoutIsConfirmedOnce(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	row := "\nUna & Per," + a.day(50) + ",70,12"
-	preview := api.Import{Step: "store", DryRun: true}
+	preview := importer.Import{Step: "store", DryRun: true}
 	if r, _ := a.importStep(preview, "Couple,Start,,Tables"+row); r.Layout.Confirmed {
 		t.Error("a new layout counts as confirmed")
 	}
-	a.importStep(api.Import{Step: "store", Columns: map[string]string{"#C": "guestCount"}}, "Couple,Start,,Tables"+row)
+	a.importStep(importer.Import{Step: "store", Columns: map[string]string{"#C": "guestCount"}}, "Couple,Start,,Tables"+row)
 	if r, _ := a.importStep(preview, "Couple,Start,,Tables"+row); !r.Layout.Confirmed || r.Weddings[0].GuestCount == nil {
 		t.Errorf("the same layout: %+v", r.Layout)
 	}
@@ -88,7 +88,7 @@ func TestALayoutIsConfirmedOnce(t *testing.T) {
 func TestABadCellLosesOnlyItself(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
-	a.importStep(api.Import{Step: "store"}, `ID,Band,Band email,Florist,Florist email,Florist phone,DJ
+	a.importStep(importer.Import{Step: "store"}, `ID,Band,Band email,Florist,Florist email,Florist phone,DJ
 w1,Trio,trio@localhost,Fern,fern@example.org,000 000 0000,"Kit a@example.org b@example.org"`)
 	a.wantTexts("the team", a.get("weddings/w1/participants").text, "Trio", "fern@example.org", "Kit")
 }
@@ -98,9 +98,9 @@ func TestAnUntickedRowIsRecognizedByItsText(t *testing.T) {
 	a := openStudio(t)
 	const titles = "Couple,Start"
 	booked, unticked := "\nUna & Per,"+a.day(50), "\nWen & Ola,"+a.day(57)
-	a.importStep(api.Import{Step: "store", Skip: []int{3}}, titles+booked+unticked)
-	a.importStep(api.Import{Step: "store"}, titles+booked)
-	a.importStep(api.Import{}, titles+booked)
+	a.importStep(importer.Import{Step: "store", Skip: []int{3}}, titles+booked+unticked)
+	a.importStep(importer.Import{Step: "store"}, titles+booked)
+	a.importStep(importer.Import{}, titles+booked)
 	for _, c := range []struct {
 		name, step, rows string
 		created          int
@@ -109,7 +109,7 @@ func TestAnUntickedRowIsRecognizedByItsText(t *testing.T) {
 		{"with another date", "store", booked + "\nWen & Ola," + a.day(64), 1},
 		{"in a script", "", booked + unticked, 1},
 	} {
-		if r, _ := a.importStep(api.Import{Step: c.step, DryRun: true}, titles+c.rows); r.Created != c.created || r.Unchanged != 1 {
+		if r, _ := a.importStep(importer.Import{Step: c.step, DryRun: true}, titles+c.rows); r.Created != c.created || r.Unchanged != 1 {
 			t.Errorf("%s: %+v", c.name, r)
 		}
 	}

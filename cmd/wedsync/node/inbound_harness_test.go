@@ -11,6 +11,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -96,7 +100,7 @@ func (o *office) route(supplier string, to event.Target) {
 		ID: "owners", Pattern: "supplier:dashboard:{supplierId}", Targets: []event.Target{{Category: event.PhotographyCRM}},
 	})
 	o.must(err)
-	p := wedding.Participant{ID: supplier, Owner: wedding.Owner{"supplierId": supplier}, Notify: new(false)}
+	p := team.Participant{ID: supplier, Owner: facts.Owner{"supplierId": supplier}, Notify: new(false)}
 	o.must(o.System.Weddings().SetParticipant(o.t.Context(), "w1", p))
 }
 
@@ -124,28 +128,28 @@ func (o *office) wedding() *wedding.Wedding {
 
 func (o *office) token(supplier string) string {
 	o.t.Helper()
-	return o.wedding().Token(wedding.Owner{"supplierId": supplier}.String())
+	return o.wedding().Token(facts.Owner{"supplierId": supplier}.String())
 }
 
-func (o *office) row(id string) wedding.Row {
+func (o *office) row(id string) messaging.Row {
 	o.t.Helper()
 	rows := o.System.Weddings().Rows(o.wedding())
-	return rows[slices.IndexFunc(rows, func(r wedding.Row) bool { return r.ID == id })]
+	return rows[slices.IndexFunc(rows, func(r messaging.Row) bool { return r.ID == id })]
 }
 
-func (o *office) awaitRow(id string, want func(wedding.Row) bool) wedding.Row {
+func (o *office) awaitRow(id string, want func(messaging.Row) bool) messaging.Row {
 	o.t.Helper()
-	return testnode.Expect(o.Node, "the expected row of "+id, func() (wedding.Row, bool) {
+	return testnode.Expect(o.Node, "the expected row of "+id, func() (messaging.Row, bool) {
 		row := o.row(id)
 		return row, want(row)
 	})
 }
 
-func inState(state wedding.State) func(wedding.Row) bool {
-	return func(r wedding.Row) bool { return r.State == state }
+func inState(state tracking.State) func(messaging.Row) bool {
+	return func(r messaging.Row) bool { return r.State == state }
 }
 
-func (o *office) wantState(id string, want wedding.State) wedding.Row {
+func (o *office) wantState(id string, want tracking.State) messaging.Row {
 	o.t.Helper()
 	row := o.row(id)
 	if row.State != want {

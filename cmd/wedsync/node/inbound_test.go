@@ -10,9 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -25,7 +27,7 @@ func TestBounceThroughASharedAccount(t *testing.T) {
 			o.share("rosa", "email", rosaMail)
 			o.move("rosa", 15)
 			mail := o.received(o.sims.Email, 1)
-			o.awaitRow("rosa", inState(wedding.Delivered))
+			o.awaitRow("rosa", inState(tracking.Delivered))
 			o.share("rosa", "sms", rosaPhone)
 			report := func(outcome vendors.MailOutcome) {
 				t.Helper()
@@ -41,8 +43,8 @@ func TestBounceThroughASharedAccount(t *testing.T) {
 				report(outcome)
 			}
 			o.received(o.sims.SMS, 1) // the next method
-			row := o.awaitRow("rosa", inState(wedding.Delivered))
-			held := o.wedding().Peek(wedding.Address{Integration: "rosa-email", To: rosaMail}).Holds
+			row := o.awaitRow("rosa", inState(tracking.Delivered))
+			held := o.wedding().Peek(tracking.Address{Integration: "rosa-email", To: rosaMail}).Holds
 			if row.Methods[0].Unreachable != "bounced" || len(held) > 0 || len(o.events("inbox:email")) != 2 || o.sims.Email.Counts().Calls != 1 {
 				t.Errorf("row %+v, holds %v, %d events", row, held, len(o.events("inbox:email")))
 			}
@@ -55,17 +57,17 @@ func TestBounceOfOneRecipientAndOfAReminder(t *testing.T) {
 	o := openOffice(t)
 	o.share("rosa", "email", rosaMail+", max@florist.test")
 	o.move("rosa", 15)
-	o.awaitRow("rosa", inState(wedding.Delivered))
+	o.awaitRow("rosa", inState(tracking.Delivered))
 	o.post(o.sims.Email, "email", vendors.MailReport("mail", o.received(o.sims.Email, 1), "Rosa@florist.test", vendors.MailBounced))
-	o.awaitRow("rosa", func(r wedding.Row) bool {
-		return r.State == wedding.Delivered && len(o.wedding().Peek(r.Methods[0].Address).Failures) > 0 && r.Methods[1].Unreachable == ""
+	o.awaitRow("rosa", func(r messaging.Row) bool {
+		return r.State == tracking.Delivered && len(o.wedding().Peek(r.Methods[0].Address).Failures) > 0 && r.Methods[1].Unreachable == ""
 	})
 	o.sims.Email.Faults().Add(vendors.Fault{LaterTo: o.hook("email", "email"), Code: "postmark"})
 	o.must(o.System.Weddings().AskAgain(t.Context(), "w1", "rosa"))
 	o.awaitReports("email", 2)
-	o.awaitRow("rosa", inState(wedding.Unreachable))
+	o.awaitRow("rosa", inState(tracking.Unreachable))
 	o.must(o.System.Weddings().MarkReachable(t.Context(), "email", "Rosa <ROSA@florist.test>"))
-	o.awaitRow("rosa", inState(wedding.Failed))
+	o.awaitRow("rosa", inState(tracking.Failed))
 }
 
 func TestBounceOfADigest(t *testing.T) {
@@ -74,9 +76,9 @@ func TestBounceOfADigest(t *testing.T) {
 	o.route("rosa", event.Target{Integration: "email", Recipients: []string{rosaMail}, Digest: &event.Digest{Window: event.Duration(time.Second)}})
 	o.move("rosa", 15)
 	o.publish("rosa", "guest_count.changed", `"guestCount":80`)
-	o.awaitRow("rosa", func(r wedding.Row) bool { return r.State == wedding.Delivered && r.Holds[wedding.FactGuestCount] != "" })
+	o.awaitRow("rosa", func(r messaging.Row) bool { return r.State == tracking.Delivered && r.Holds[facts.GuestCount] != "" })
 	o.post(o.sims.Email, "email", vendors.MailReport("ses", o.received(o.sims.Email, 1), rosaMail, vendors.MailBounced))
-	o.awaitRow("rosa", func(r wedding.Row) bool { return r.State == wedding.Unreachable && len(r.Holds) == 0 })
+	o.awaitRow("rosa", func(r messaging.Row) bool { return r.State == tracking.Unreachable && len(r.Holds) == 0 })
 }
 
 func TestForgedBouncesMarkNobodyElse(t *testing.T) {
@@ -90,7 +92,7 @@ func TestForgedBouncesMarkNobodyElse(t *testing.T) {
 	for i, supplier := range []string{"rosa", "max", "eve"} {
 		o.move(supplier, 15)
 		mails = append(mails, o.received(o.sims.Email, i+1))
-		o.awaitRow(supplier, inState(wedding.Delivered))
+		o.awaitRow(supplier, inState(tracking.Delivered))
 	}
 	bounce := func(id string, mail vendors.Receipt, to string) {
 		t.Helper()
@@ -102,10 +104,10 @@ func TestForgedBouncesMarkNobodyElse(t *testing.T) {
 	bounce("email", mails[1], rosaMail) // about another mail's recipient
 	bounce("own", mails[0], rosaMail)   // about the planner's mail
 	bounce("own", mails[2], rosaMail)
-	o.awaitRow("eve", inState(wedding.Unreachable))
+	o.awaitRow("eve", inState(tracking.Unreachable))
 	bounce("email", mails[1], "max@dj.test")
-	o.awaitRow("max", inState(wedding.Unreachable))
-	o.wantState("rosa", wedding.Delivered)
+	o.awaitRow("max", inState(tracking.Unreachable))
+	o.wantState("rosa", tracking.Delivered)
 
 	o.account("other", "email", "zoe", "to", "max@dj.test")
 	o.route("zoe", event.Target{Integration: "other"})
@@ -124,8 +126,8 @@ func TestComplaintStopsMailToOneRecipient(t *testing.T) {
 	if to := o.received(o.sims.Email, 2).Header["Delivered-To"]; !slices.Equal(to, []string{"max@florist.test"}) {
 		t.Errorf("sent to %v", to)
 	}
-	o.awaitRow("rosa", func(r wedding.Row) bool {
-		return o.wedding().Peek(r.Methods[0].Address).Failures[wedding.FactStart].Reason == "complained"
+	o.awaitRow("rosa", func(r messaging.Row) bool {
+		return o.wedding().Peek(r.Methods[0].Address).Failures[facts.Start].Reason == "complained"
 	})
 }
 
@@ -140,23 +142,23 @@ func TestStopAndStart(t *testing.T) {
 	}
 	write("own", "", "STOP")
 	write("sms", "", "Please stop by at four")
-	o.wantState("rosa", wedding.NotNotified)
+	o.wantState("rosa", tracking.NotNotified)
 	write("sms", "SM1", " Stop ")
 	write("own", "", "START")
 	o.move("rosa", 15)
-	o.awaitRow("rosa", func(r wedding.Row) bool { return len(o.wedding().Peek(r.Methods[0].Address).Failures) > 0 })
-	if row := o.wantState("rosa", wedding.Unreachable); row.Reason != "opted_out" || o.sims.SMS.Counts().Calls > 0 {
+	o.awaitRow("rosa", func(r messaging.Row) bool { return len(o.wedding().Peek(r.Methods[0].Address).Failures) > 0 })
+	if row := o.wantState("rosa", tracking.Unreachable); row.Reason != "opted_out" || o.sims.SMS.Counts().Calls > 0 {
 		t.Fatalf("%d calls, row %+v", o.sims.SMS.Counts().Calls, row)
 	}
 	write("sms", "", "START")
 	write("sms", "SM1", " Stop ") // a repeat
 	o.move("rosa", 16)
-	o.awaitRow("rosa", inState(wedding.Delivered))
+	o.awaitRow("rosa", inState(tracking.Delivered))
 
 	o.sims.SMS.Faults().Add(vendors.Fault{Status: http.StatusBadRequest, Code: "21610"})
 	o.move("rosa", 17)
-	o.awaitRow("rosa", inState(wedding.Unreachable))
-	_, _, err := o.System.Erase(t.Context(), actors.Erase{Person: "0049 171 2345678"})
+	o.awaitRow("rosa", inState(tracking.Unreachable))
+	_, _, err := o.System.Erase(t.Context(), erasure.Erase{Person: "0049 171 2345678"})
 	if o.must(err); o.row("rosa").Methods[0].Unreachable != "" {
 		t.Errorf("the mark outlives the erasure: %+v", o.row("rosa"))
 	}
@@ -173,7 +175,7 @@ func TestLateFailureThroughASharedAccount(t *testing.T) {
 			o.sims.Lookup(vendor).Faults().Add(vendors.Fault{LaterTo: o.hook(vendor, vendor), Code: code})
 			o.move("rosa", 15)
 			o.awaitReports(vendor, 1)
-			if row := o.awaitRow("rosa", inState(wedding.Failed)); row.Reason != code || len(row.Holds) > 0 {
+			if row := o.awaitRow("rosa", inState(tracking.Failed)); row.Reason != code || len(row.Holds) > 0 {
 				t.Errorf("%+v", row)
 			}
 		})
@@ -199,7 +201,7 @@ func TestWhatsAppButtons(t *testing.T) {
 	o.share("rosa", "whatsapp", rosaPhone)
 	o.account("own", "whatsapp", "eve")
 	o.move("rosa", 15)
-	o.awaitRow("rosa", inState(wedding.Delivered))
+	o.awaitRow("rosa", inState(tracking.Delivered))
 	token, rosa := o.token("rosa"), rosaPhone[1:]
 	tap := func(integration, id, kind, from, payload string) {
 		t.Helper()
@@ -209,21 +211,21 @@ func TestWhatsAppButtons(t *testing.T) {
 	tap("whatsapp", "", "button", rosa, "confirm:"+token+"AAAA")
 	tap("whatsapp", "", "button", "491719999999", "confirm:"+token)
 	tap("own", "", "button", rosa, "confirm:"+token)
-	o.wantState("rosa", wedding.Delivered)
+	o.wantState("rosa", tracking.Delivered)
 
 	tap("whatsapp", "wamid.1", "button", rosa, "confirm:"+token)
-	if a := o.wantState("rosa", wedding.StateConfirmed).Answer; a.Via != "whatsapp" || a.By != "Rosa "+rosaPhone {
+	if a := o.wantState("rosa", tracking.StateConfirmed).Answer; a.Via != "whatsapp" || a.By != "Rosa "+rosaPhone {
 		t.Errorf("%+v", a)
 	}
 	tap("whatsapp", "", "interactive", rosa, "decline:"+token)
 	tap("whatsapp", "wamid.1", "button", rosa, "confirm:"+token) // a repeat
-	o.wantState("rosa", wedding.Declined)
+	o.wantState("rosa", tracking.Declined)
 
 	o.move("rosa", 16)
-	o.awaitRow("rosa", func(r wedding.Row) bool { return !r.AskedAt.IsZero() })
+	o.awaitRow("rosa", func(r messaging.Row) bool { return !r.AskedAt.IsZero() })
 	tap("whatsapp", "", "button", rosa, "confirm:"+token)
 	o.received(o.sims.WhatsApp, 3) // she is asked again
-	o.wantState("rosa", wedding.Declined)
+	o.wantState("rosa", tracking.Declined)
 	if events := slices.Concat(o.events("inbox:whatsapp"), o.events("inbox:own")); len(events) != 1 {
 		t.Errorf("%d events, want only the receipt", len(events))
 	}
@@ -240,15 +242,15 @@ func TestSlackButtons(t *testing.T) {
 	o := openOffice(t)
 	o.route("rosa", event.Target{Integration: "slack"})
 	o.move("rosa", 15)
-	o.awaitRow("rosa", inState(wedding.Delivered))
+	o.awaitRow("rosa", inState(tracking.Delivered))
 	click := func(value string) {
 		t.Helper()
 		o.post(o.sims.Slack, "slack", vendors.Webhook{Type: "block_actions", Data: map[string]any{"username": "rosa", "text": "Got it", "value": value, "response_url": slack.URL}})
 	}
 	click("") // a button with a URL
-	o.wantState("rosa", wedding.Delivered)
+	o.wantState("rosa", tracking.Delivered)
 	click("confirm:" + o.token("rosa"))
-	if a := o.wantState("rosa", wedding.StateConfirmed).Answer; a.Via != "slack" || a.By != "rosa" || len(o.events("inbox:slack")) > 0 {
+	if a := o.wantState("rosa", tracking.StateConfirmed).Answer; a.Via != "slack" || a.By != "rosa" || len(o.events("inbox:slack")) > 0 {
 		t.Errorf("%+v", a)
 	}
 	if body := <-told; !strings.Contains(body, "Got it") || !strings.Contains(body, "ephemeral") {

@@ -17,6 +17,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -46,13 +48,13 @@ func seededDay(n int) string {
 func (in *installation) planModel() *wedding.Wedding {
 	path := "/api/weddings/" + seededID(0)
 	supplier := func(i int) string { return fmt.Sprintf("%s-%04d-4b2d-8e6f-19a7d3c5b024", teamMark(0), i%teamSize) }
-	await := func(state wedding.State) (w *wedding.Wedding) {
-		testkit.EventuallyWithin(in.b, 3*time.Minute, "every supplier to be "+string(state), func() ([]wedding.Row, bool) {
+	await := func(state tracking.State) (w *wedding.Wedding) {
+		testkit.EventuallyWithin(in.b, 3*time.Minute, "every supplier to be "+string(state), func() ([]messaging.Row, bool) {
 			var err error
 			w, err = in.System.Weddings().Get(in.b.Context(), seededID(0))
 			in.must(err)
 			rows := in.System.Weddings().Rows(w)
-			behind := slices.ContainsFunc(rows, func(r wedding.Row) bool { return r.Kind == wedding.KindParticipant && r.State != state })
+			behind := slices.ContainsFunc(rows, func(r messaging.Row) bool { return r.Kind == tracking.KindParticipant && r.State != state })
 			return rows, !behind && len(w.Notices) == 0
 		})
 		return w
@@ -69,11 +71,11 @@ func (in *installation) planModel() *wedding.Wedding {
 	}
 	in.call(http.MethodPatch, path+"/schedule", `{"items":{%s}}`, strings.Join(items, ","))
 	in.call(http.MethodPatch, path, `{"start":"%sT15:00:00Z"}`, seededDay(0))
-	await(wedding.Delivered)
+	await(tracking.Delivered)
 	for i := range teamSize {
 		in.call(http.MethodPost, path+"/recipients/"+supplier(i)+"/confirm", `{}`)
 	}
-	return await(wedding.StateConfirmed)
+	return await(tracking.StateConfirmed)
 }
 
 // generatedID matches the ID of a contact's integration or mapping.

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 )
 
@@ -86,7 +86,7 @@ func openNeighbors(t *testing.T, seed uint64) *neighbors {
 	}
 	for _, id := range []string{"r1", "l1"} {
 		product.call("PUT /api/weddings/"+id+"/participants/42", `{"name":"Kim","email":"kim@cakes.test"}`)
-		product.awaitRowOf(id, wedding.Delivered)
+		product.awaitRowOf(id, tracking.Delivered)
 	}
 	product.declineWith("agency.rose.7", "Thorn comment", "pia@rose.test")
 	product.declineWith("agency.lily.7", "Pond comment", "uma@lily.test")

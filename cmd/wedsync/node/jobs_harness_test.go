@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -56,7 +56,7 @@ func (a agency) breakJob(f *jobFaults, nodeName, name string) {
 	a.t.Helper()
 	since := time.Now()
 	query := "kind=job&node=" + nodeName + "&id=" + name
-	testkit.Eventually(a.t, "the restart of "+name, func() (actors.ActorList, bool) {
+	testkit.Eventually(a.t, "the restart of "+name, func() (observer.ActorList, bool) {
 		list := a.actors(query)
 		for _, j := range list.Items {
 			panicked := j.LastPanic != nil && j.LastPanic.At.After(since)
@@ -71,7 +71,7 @@ func (a agency) breakJob(f *jobFaults, nodeName, name string) {
 	})
 }
 
-func (a agency) actors(query string) (list actors.ActorList) {
+func (a agency) actors(query string) (list observer.ActorList) {
 	a.t.Helper()
 	_, text := a.try("GET /api/actors?"+query, "")
 	a.must(json.Unmarshal([]byte(text), &list))

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -118,9 +118,9 @@ func TestLostNewsIsSentAgain(t *testing.T) {
 					a.wantSMS(before+2, "Noor", c.text)
 					a.wantOutcomes(event.Delivered, event.Dead, event.Delivered)
 					if c.kind == "update" {
-						a.wantState("rosa", wedding.Delivered)
+						a.wantState("rosa", tracking.Delivered)
 					}
-					if c.name != "deletion" && slices.ContainsFunc(a.wedding().Recipients, func(r *wedding.Recipient) bool { return len(r.Pending) > 0 }) {
+					if c.name != "deletion" && slices.ContainsFunc(a.wedding().Recipients, func(r *tracking.Recipient) bool { return len(r.Pending) > 0 }) {
 						t.Error("a delivery is still pending")
 					}
 				})
@@ -139,7 +139,7 @@ func TestLostNewsIsNotRetriedForever(t *testing.T) {
 		a.advanceTo(a.now().Add(2 * time.Hour))
 	}
 	a.wantSMS(attempts)
-	if row := a.wantState("rosa", wedding.Failed); row.Reason != event.ReasonExhausted {
+	if row := a.wantState("rosa", tracking.Failed); row.Reason != event.ReasonExhausted {
 		t.Errorf("the reason is %q", row.Reason)
 	}
 }
@@ -160,7 +160,7 @@ func TestLostNewsThatNoLongerHoldsIsNotSentAgain(t *testing.T) {
 	a.reportFailure(removal, carrierBusy)
 	a.advanceTo(a.now().Add(time.Hour))
 	a.wantSMS(3)
-	a.wantState("rosa", wedding.Delivered)
+	a.wantState("rosa", tracking.Delivered)
 }
 
 func TestLostNewsWaitsForQuietHours(t *testing.T) {
@@ -217,13 +217,13 @@ func TestLostNewsOfSeveralWeddingsFailsForEach(t *testing.T) {
 		t.Error("no result names all three weddings")
 	}
 	for _, id := range ids {
-		a.awaitRowOf(id, wedding.Failed)
+		a.awaitRowOf(id, tracking.Failed)
 	}
 	a.replayOnly("update")
 	a.wantSMS(3, ids...)
 	a.wantOutcomes(event.Delivered, event.Dead, event.Delivered)
 	for _, id := range ids {
-		a.awaitRowOf(id, wedding.Delivered)
+		a.awaitRowOf(id, tracking.Delivered)
 	}
 }
 

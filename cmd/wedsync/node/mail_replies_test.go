@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -16,7 +19,7 @@ func (o *office) invite(n, hour int) vendors.Invitation {
 	o.t.Helper()
 	o.move("rosa", hour)
 	i, _ := vendors.InvitationOf(o.received(o.sims.Email, n))
-	o.awaitRow("rosa", inState(wedding.Delivered))
+	o.awaitRow("rosa", inState(tracking.Delivered))
 	return i
 }
 
@@ -28,7 +31,7 @@ func (o *office) rsvp(i vendors.Invitation, from, status string, replacements ..
 	o.post(o.sims.Email, "email", w)
 }
 
-func (o *office) lastRemark(id string) wedding.Remark {
+func (o *office) lastRemark(id string) answers.Remark {
 	o.t.Helper()
 	all := o.row(id).Remarks
 	if len(all) == 0 {
@@ -46,31 +49,31 @@ func TestCalendarReplies(t *testing.T) {
 	o.post(o.sims.Email, "own", vendors.CalendarReply(current, rosaMail, "ACCEPTED", o.now()))
 	o.rsvp(old, rosaMail, "ACCEPTED")
 	o.received(o.sims.Email, 3) // she is asked again
-	o.awaitRow("rosa", inState(wedding.Delivered))
+	o.awaitRow("rosa", inState(tracking.Delivered))
 
 	o.publish("nobody", "guest_count.changed", `"guestCount":80`) // she is not asked about it
-	o.awaitRow("rosa", func(wedding.Row) bool { return o.wedding().Sequence > current.Sequence })
+	o.awaitRow("rosa", func(messaging.Row) bool { return o.wedding().Sequence > current.Sequence })
 	o.rsvp(current, rosaMail, "ACCEPTED")
 	o.post(o.sims.Email, "email", vendors.CalendarReply(current, rosaMail, "TENTATIVE", o.now().Add(-time.Hour))) // it was overtaken
-	o.wantState("rosa", wedding.Confirmed)
+	o.wantState("rosa", facts.Confirmed)
 	o.rsvp(current, rosaMail, "TENTATIVE")
-	if o.wantState("rosa", wedding.Delivered); o.lastRemark("rosa").Kind != wedding.RemarkMaybe {
+	if o.wantState("rosa", tracking.Delivered); o.lastRemark("rosa").Kind != answers.RemarkMaybe {
 		t.Errorf("%+v", o.row("rosa"))
 	}
 
 	o.rsvp(vendors.Invitation{UID: old.UID, Sequence: 1}, rosaMail, "DECLINED", "END:VEVENT", "COMMENT:"+strings.Repeat("Ask Léo. ", 500)+"\r\nEND:VEVENT")
 	o.post(o.sims.Email, "email", vendors.CalendarReply(current, rosaMail, "ACCEPTED", o.now().Add(-time.Hour)))
-	if a := o.wantState("rosa", wedding.Declined).Decline; a.Via != "calendar" || a.By != rosaMail || !strings.HasPrefix(a.Comment, "Ask Léo.") {
+	if a := o.wantState("rosa", tracking.Declined).Decline; a.Via != "calendar" || a.By != rosaMail || !strings.HasPrefix(a.Comment, "Ask Léo.") {
 		t.Errorf("%+v", a)
 	}
 	if r := o.lastRemark("rosa"); strings.Count(r.Text, "Ask Léo.") != 500 {
 		t.Errorf("the long note has become %q", r.Text)
 	}
 	o.rsvp(current, rosaMail, "ACCEPTED")
-	o.wantState("rosa", wedding.Confirmed)
+	o.wantState("rosa", facts.Confirmed)
 
 	o.rsvp(current, rosaMail, "ACCEPTED", "METHOD:REPLY", "METHOD:COUNTER")
-	if o.wantState("rosa", wedding.Delivered); o.lastRemark("rosa").Text != "[proposed another time]" {
+	if o.wantState("rosa", tracking.Delivered); o.lastRemark("rosa").Text != "[proposed another time]" {
 		t.Errorf("%+v", o.row("rosa"))
 	}
 }
@@ -82,7 +85,7 @@ func TestDoubtfulCalendarRepliesBecomeRemarks(t *testing.T) {
 	i := o.invite(1, 15)
 	want := func(text, by string) {
 		t.Helper()
-		if r := o.lastRemark("rosa"); r.Text != text || r.By != by || !r.Unverified || o.row("rosa").State != wedding.Delivered {
+		if r := o.lastRemark("rosa"); r.Text != text || r.By != by || !r.Unverified || o.row("rosa").State != tracking.Delivered {
 			t.Errorf("want %q by %s, got %+v", text, by, o.row("rosa"))
 		}
 	}
@@ -121,7 +124,7 @@ func TestOnlyAPlainYesToOurMailConfirms(t *testing.T) {
 	verified := []string{"MIME-Version:", "Authentication-Results: mail.sim.test; dmarc=pass header.from=florist.test\r\nMIME-Version:"}
 	remark := func(name, text string, unverified bool) {
 		t.Helper()
-		if r := o.lastRemark("rosa"); !strings.Contains(r.Text, text) || r.Unverified != unverified || o.row("rosa").State != wedding.Delivered {
+		if r := o.lastRemark("rosa"); !strings.Contains(r.Text, text) || r.Unverified != unverified || o.row("rosa").State != tracking.Delivered {
 			t.Fatalf("%s: %+v", name, o.row("rosa"))
 		}
 	}
@@ -153,11 +156,11 @@ func TestOnlyAPlainYesToOurMailConfirms(t *testing.T) {
 	remarks := len(o.row("rosa").Remarks)
 	for range 2 { // saying so again changes nothing
 		o.reply(current, "Rosa Lang <"+rosaMail+">", "Hi Katrin,\n\nGot it, thanks!\n\nRosa")
-		if row := o.wantState("rosa", wedding.Confirmed); len(row.Remarks) != remarks || row.Answer.Via != "email" {
+		if row := o.wantState("rosa", facts.Confirmed); len(row.Remarks) != remarks || row.Answer.Via != "email" {
 			t.Errorf("%+v", row)
 		}
 	}
-	if other := o.onlyRow("w2"); other.State != wedding.Delivered {
+	if other := o.onlyRow("w2"); other.State != tracking.Delivered {
 		t.Errorf("her other wedding: %+v", other)
 	}
 }
@@ -169,9 +172,9 @@ func TestOurMessageIDVerifiesAReplyWithoutAThread(t *testing.T) {
 	i := o.invite(1, 15)
 	sent := o.received(o.sims.Email, 1)
 	o.publish("nobody", "guest_count.changed", `"guestCount":80`) // she is not asked about it
-	o.awaitRow("rosa", func(wedding.Row) bool { return o.wedding().Sequence > i.Sequence })
+	o.awaitRow("rosa", func(messaging.Row) bool { return o.wedding().Sequence > i.Sequence })
 	o.reply(sent, rosaMail, "Confirmed", "References:", "X-References:")
-	o.wantState("rosa", wedding.Confirmed)
+	o.wantState("rosa", facts.Confirmed)
 	o.rsvp(i, rosaMail, "DECLINED", "dmarc=pass", "dmarc=none", "MIME-Version:", "In-Reply-To: "+sent.Header.Get("Message-Id")+"\r\nMIME-Version:")
-	o.wantState("rosa", wedding.Declined)
+	o.wantState("rosa", tracking.Declined)
 }

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/imaptest"
 )
 
@@ -32,11 +33,11 @@ func TestMailboxKeepsOnlyTheEnvelopeOfASeparateMail(t *testing.T) {
 	m.settle()
 
 	m.wantRemarks("rosa", "Yes")
-	m.wantState("rosa", wedding.Delivered)
+	m.wantState("rosa", tracking.Delivered)
 	m.wantTexts("her next wedding", m.get("weddings/next/remarks").text, `"subjectOnly":true`, `"unclear":true`, `"by":"rosa@suppliers.test"`)
 	m.wantTexts("her past wedding", m.get("weddings/past/remarks").text, "!rosa")
 	m.wantTexts("the mail that quotes his link", m.lastRemark("ivo").Text, "Our drummer is ill")
-	m.wantTexts("the kind of a newsletter", m.lastRemark("away").Kind, wedding.RemarkAutomatic)
+	m.wantTexts("the kind of a newsletter", m.lastRemark("away").Kind, answers.RemarkAutomatic)
 	m.wantTexts("the log", m.everythingStored(), "Closed in August", "!diagnosis", "!marquees", "!Before she was hired")
 	if notices := m.events(event.PlannerChannel + "next"); len(notices) > 0 {
 		t.Errorf("the planner is sent %s", notices[0].Payload)
@@ -77,7 +78,7 @@ func TestMailboxOfTheInstallationShowsAgenciesNoSubjects(t *testing.T) {
 		m.call("PATCH /api/weddings/"+id, `{"couple":%q,"start":%q}`, id, m.day(30))
 		m.call("PUT /api/weddings/"+id+"/participants/rosa"+query, `{}`)
 	}
-	m.awaitRowOf("told", wedding.Delivered)
+	m.awaitRowOf("told", tracking.Delivered)
 	m.setAccount()
 	m.provider.Put(imaptest.Inbox, separateMail("rosa", "Overdue invoice"))
 	m.settle()

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/loadtest/imaptest"
 )
 
@@ -33,7 +33,7 @@ func TestMailboxStepsOverWhatItCannotRead(t *testing.T) {
 			m.setAccount()
 			m.settle()
 			m.wantRemarks("rosa", "B: behind it")
-			m.wantTexts("the warning", m.awaitUnheard(wedding.UnheardUnread).Detail, "1 of the mails")
+			m.wantTexts("the warning", m.awaitUnheard(readiness.UnheardUnread).Detail, "1 of the mails")
 
 			m.must(m.Close())
 			m.wire.inject(noFault)
@@ -60,7 +60,7 @@ func TestMailboxWarnsAboutAFolderThatItCannotOpen(t *testing.T) {
 	deny("NO [SERVERBUG] Internal error")
 	m.setAccount()
 	m.settle()
-	m.wantTexts("the warning", m.awaitUnheard(wedding.UnheardUnread).Detail, "1 of the folders")
+	m.wantTexts("the warning", m.awaitUnheard(readiness.UnheardUnread).Detail, "1 of the folders")
 
 	deny("NO [NOPERM] It is a colleague's")
 	m.settle()

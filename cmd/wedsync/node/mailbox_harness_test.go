@@ -15,7 +15,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/imaptest"
@@ -67,7 +70,7 @@ func (m *mailroom) hire(ids ...string) {
 		m.call("PUT /api/weddings/w1/participants/"+id, `{"name":%q,"email":"%[1]s@suppliers.test"}`, id)
 	}
 	for _, id := range ids {
-		m.awaitRow(id, inState(wedding.Delivered))
+		m.awaitRow(id, inState(tracking.Delivered))
 		m.sent[id], _ = m.provider.SentTo(id + "@suppliers.test")
 	}
 }
@@ -79,8 +82,8 @@ func (m *mailroom) settle() {
 		m.markers++
 		text := fmt.Sprint("Marker number ", m.markers)
 		m.provider.Put(imaptest.Inbox, imaptest.Reply(m.sent["marker"], text))
-		m.awaitRow("marker", func(r wedding.Row) bool {
-			return slices.ContainsFunc(r.Remarks, func(r wedding.Remark) bool { return r.Text == text })
+		m.awaitRow("marker", func(r messaging.Row) bool {
+			return slices.ContainsFunc(r.Remarks, func(r answers.Remark) bool { return r.Text == text })
 		})
 	}
 }
@@ -89,7 +92,7 @@ func (m *mailroom) settle() {
 func (m *mailroom) interrupt(ago time.Duration) {
 	m.t.Helper()
 	m.call("PUT /api/integrations/mail/secrets", `{"imap_password":"changed"}`)
-	m.awaitUnheard(wedding.UnheardRefused)
+	m.awaitUnheard(readiness.UnheardRefused)
 	seen, err := m.Journal.KV(m.t.Context(), "seen")
 	m.must(err)
 	stored, err := seen.Get(m.t.Context(), "mailbox.mail")
@@ -115,10 +118,10 @@ func (m *mailroom) wantRemarks(id string, want ...string) {
 }
 
 // awaitUnheard waits until the settings and preflight have a kind of problem with replies, or none.
-func (m *mailroom) awaitUnheard(kind string) wedding.Unheard {
+func (m *mailroom) awaitUnheard(kind string) readiness.Unheard {
 	m.t.Helper()
-	return testkit.Eventually(m.t, "the problem "+kind, func() (wedding.Unheard, bool) {
-		var settings, preflight struct{ Unheard wedding.Unheard }
+	return testkit.Eventually(m.t, "the problem "+kind, func() (readiness.Unheard, bool) {
+		var settings, preflight struct{ Unheard readiness.Unheard }
 		for path, into := range map[string]any{"settings": &settings, "preflight": &preflight} {
 			_, text := m.try("GET /api/"+path, "")
 			m.must(json.Unmarshal([]byte(text), into))

@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/imaptest"
 )
 
@@ -53,10 +54,10 @@ func TestSceneMailboxBringsOnlyAnswersToOurMail(t *testing.T) {
 	m.settle()
 
 	m.wantRemarks("rosa", "A: before the mailbox was connected", "B: archived", "C: deleted", "D: filed")
-	m.wantState("rosa", wedding.Delivered)
-	m.wantState("ivo", wedding.Declined)
-	m.awaitRow("gone", inState(wedding.Unreachable))
-	m.awaitRow("walled", inState(wedding.Unreachable))
+	m.wantState("rosa", tracking.Delivered)
+	m.wantState("ivo", tracking.Declined)
+	m.awaitRow("gone", inState(tracking.Unreachable))
+	m.awaitRow("walled", inState(tracking.Unreachable))
 	if health := m.get("integrations/mail/health").text; strings.Contains(health, "ignored") {
 		t.Errorf("another mail has left a trace: %s", health)
 	}
@@ -122,7 +123,7 @@ func TestMailboxMissesAndDoublesNothing(t *testing.T) {
 func TestPlannersAreToldWhileRepliesCannotArrive(t *testing.T) {
 	t.Parallel()
 	m := openMailroom(t)
-	m.awaitUnheard(wedding.UnheardNoMailbox)
+	m.awaitUnheard(readiness.UnheardNoMailbox)
 	if status, text := m.try("POST /api/integrations/mail/test-mailbox", ""); status != http.StatusUnprocessableEntity || !strings.Contains(text, "set imap_host") {
 		t.Errorf("the test without a mailbox gave %d %s", status, text)
 	}
@@ -134,13 +135,13 @@ func TestPlannersAreToldWhileRepliesCannotArrive(t *testing.T) {
 	m.awaitUnheard("")
 
 	m.setAccount()
-	m.awaitUnheard(wedding.UnheardUntested)
+	m.awaitUnheard(readiness.UnheardUntested)
 	m.wantTest("returned")
 	m.awaitUnheard("")
 
 	t.Log("a refused password is not tried again, even after a restart")
 	m.call("PUT /api/integrations/mail/secrets", `{"imap_password":"outdated"}`)
-	m.awaitUnheard(wedding.UnheardRefused)
+	m.awaitUnheard(readiness.UnheardRefused)
 	m.must(m.Close())
 	m.StartAgain()
 	m.awaitResponse("/api/actors?kind=job", `"mailbox:mail"`)
@@ -152,7 +153,7 @@ func TestPlannersAreToldWhileRepliesCannotArrive(t *testing.T) {
 	m.awaitUnheard("")
 
 	m.interrupt(3 * time.Hour)
-	if u := m.awaitUnheard(wedding.UnheardUnread); !strings.Contains(u.Detail, "not been read for 3 hours") {
+	if u := m.awaitUnheard(readiness.UnheardUnread); !strings.Contains(u.Detail, "not been read for 3 hours") {
 		t.Errorf("%+v", u)
 	}
 }

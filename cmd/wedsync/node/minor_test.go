@@ -13,7 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // plannerPages returns a function that opens one of the planner's pages, or posts a form to it.
@@ -60,9 +62,9 @@ func (a agency) answerAll() string {
 	a.flush()
 	var names []string
 	for _, p := range a.wedding().Active() {
-		if row := a.row(p.ID); row.State != wedding.StateConfirmed {
-			a.wantState(p.ID, wedding.Delivered)
-			a.answer(p.ID, wedding.Answer{Via: "link"})
+		if row := a.row(p.ID); row.State != tracking.StateConfirmed {
+			a.wantState(p.ID, tracking.Delivered)
+			a.answer(p.ID, answers.Answer{Via: "link"})
 			names = append(names, row.Name)
 		}
 	}
@@ -79,7 +81,7 @@ func (a agency) formFor(edit string) url.Values {
 		return url.Values{name: {value}}
 	}
 	e := a.wedding().ViewDraft().Edit()
-	item := &e.Items[slices.IndexFunc(e.Items, func(item wedding.DraftItem) bool { return item.ID == path[1] })]
+	item := &e.Items[slices.IndexFunc(e.Items, func(item runsheet.DraftItem) bool { return item.ID == path[1] })]
 	*map[string]*string{"title": &item.Title, "time": &item.Time, "note": &item.Note}[path[2]] = value
 	body, err := json.Marshal(e)
 	a.must(err)
@@ -177,7 +179,7 @@ func TestTheCoupleCanBeSparedOrNamed(t *testing.T) {
 	for i, confirm := range []string{"-", couple} {
 		a.call("PATCH /api/weddings/w1?confirm="+confirm, `{"guestCount":%d}`, 66+i)
 		a.flush()
-		a.wantState(couple, wedding.Delivered)
+		a.wantState(couple, tracking.Delivered)
 		if sent := a.messagesSent(); sent != 1+i {
 			t.Fatalf("%d messages after confirm=%s", sent, confirm)
 		}

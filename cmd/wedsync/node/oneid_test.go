@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 func (a agency) importText(file string) string {
@@ -211,9 +211,9 @@ func TestAParticipantNeverTakesOverAnotherPerson(t *testing.T) {
 		a.wantStatus(http.StatusUnprocessableEntity, advice, "PUT /api/weddings/w2/participants/florist", body)
 	}
 	a.wantStatus(http.StatusUnprocessableEntity, advice, "PUT /api/weddings/w2/participants/band", `{"name":"Owls","email":"owls@music.test"}`)
-	row := api.Write{Operation: "set_participant", ID: "florist", Fields: map[string]json.RawMessage{"email": []byte(`"iris@flowers.test"`)}}
+	row := mirror.Write{Operation: "set_participant", ID: "florist", Fields: map[string]json.RawMessage{"email": []byte(`"iris@flowers.test"`)}}
 	a.Do(func() {
-		refusals, err := a.Mirror(t.Context(), api.Writes{Wedding: "w2", List: []api.Write{row}})
+		refusals, err := a.Mirror(t.Context(), mirror.Writes{Wedding: "w2", List: []mirror.Write{row}})
 		a.must(err)
 		a.wantTexts("the row's refusal", fmt.Sprint(refusals), advice)
 	})

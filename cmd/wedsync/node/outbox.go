@@ -6,14 +6,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/outbox"
+	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
 // These leases elect the one node that reads the outbox, and the one that deletes its expired checksums.
@@ -45,7 +47,7 @@ func (n *Node) openOutbox(context.Context) (err error) {
 		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"), AutoApprove: n.cfg.Outbox.AutoApprove,
 		HasRoom: n.hasRoomForWrites, Upgrade: n.Registry.Upgrade(), Reconfigured: n.Registry.Remapped, HasMessages: n.hasMessages,
 	}
-	c.Mirror = func(ctx context.Context, w api.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
+	c.Mirror = func(ctx context.Context, w mirror.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
 	c.Subjects = func(ctx context.Context) ([]string, error) { return n.api.MirroredSubjects(ctx) }
 	if n.cfg.Outbox.DSN != "" {
 		c.Database, err = outbox.ParseDSN(string(n.cfg.Outbox.DSN))
@@ -64,19 +66,19 @@ func (n *Node) hasRoomForWrites(ctx context.Context) bool {
 
 // hasMessages reports whether a wedding or an integration has yet to send a message to one of a supplier's addresses.
 func (n *Node) hasMessages(ctx context.Context, supplier string) (bool, error) {
-	owner, weddings := wedding.Owner{wedding.SupplierVar: supplier}, n.System.Weddings()
+	owner, weddings := facts.Owner{facts.SupplierVar: supplier}, n.System.Weddings()
 	var integrations []string
-	for _, a := range n.System.Contacts().Of(actors.ContactEditor{}, owner).Addresses {
+	for _, a := range n.System.Contacts().Of(contacts.Editor{}, owner).Addresses {
 		integrations = append(integrations, a.Integration)
 	}
 	entries, err := weddings.Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.Due != 0 && e.HasHad(owner) }})
 	if err != nil || len(integrations) == 0 {
 		return false, err
 	}
-	isHers := func(notice wedding.Notice) bool { return slices.Contains(integrations, notice.To.Integration) }
+	isHers := func(notice messaging.Notice) bool { return slices.Contains(integrations, notice.To.Integration) }
 	for _, e := range entries {
 		switch w, err := weddings.Get(ctx, e.Key); {
-		case errors.Is(err, wedding.ErrNotFound):
+		case errors.Is(err, facts.ErrNotFound):
 		case err != nil:
 			return false, err
 		case slices.ContainsFunc(w.Notices, isHers):
@@ -92,7 +94,7 @@ func (n *Node) hasMessages(ctx context.Context, supplier string) (bool, error) {
 }
 
 // awaitsReview reports whether a delivery to any of some integrations waits for the review of one of a supplier's weddings.
-func (n *Node) awaitsReview(ctx context.Context, supplier wedding.Owner, integrations []string) (bool, error) {
+func (n *Node) awaitsReview(ctx context.Context, supplier facts.Owner, integrations []string) (bool, error) {
 	queue := n.Journal.ReviewQueue()
 	counts, err := queue.Counts(ctx)
 	if len(counts) == 0 {

@@ -15,7 +15,8 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
@@ -256,8 +257,8 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},
 		Owners:  event.OwnerLimits(n.cfg.Owners),
 
-		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: wedding.PreflightSchedule(n.cfg.Preflight),
-		LinkPrefix: linkPrefix(n.cfg.Portal.URL, n.cfg.HTTP.Addr), Reminders: wedding.Reminders(n.cfg.Reminders),
+		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: readiness.PreflightSchedule(n.cfg.Preflight),
+		LinkPrefix: linkPrefix(n.cfg.Portal.URL, n.cfg.HTTP.Addr), Reminders: messaging.Reminders(n.cfg.Reminders),
 	}
 	n.checkPlanner()
 	if n.peers != nil {

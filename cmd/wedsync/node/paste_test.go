@@ -11,7 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
@@ -26,7 +27,7 @@ func (a agency) pasteSheet(text string, mark bool) (d api.FilledDraft) {
 }
 
 // gridOf describes the rows of a draft, with a question mark for each check. It leaves out a ceremony that has only its time.
-func gridOf(items []wedding.DraftItem) string {
+func gridOf(items []runsheet.DraftItem) string {
 	var rows []string
 	for _, item := range items {
 		row := fmt.Sprint(item.Time, " ", item.Title, " ", strings.Join(item.Roles, "+"), " ", item.Place)
@@ -92,14 +93,14 @@ func TestOnlyAMarkedPasteMustBeChecked(t *testing.T) {
 }
 
 // randomSheet returns a text in mixed layouts, and the title and time of each of its entries. Some have no time.
-func randomSheet(seed uint64, shift int) (text string, entries []wedding.Item) {
+func randomSheet(seed uint64, shift int) (text string, entries []runsheet.Item) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	layouts := []string{"%s %s", "• %s - %s", "%s\n%s", "%s (roughly)\n\n%s", "%s\t%s", "%s\t\t\t%s", "\t%s\t%s", "%[2]s at %[1]s"}
 	random.Shuffle(len(layouts), reflect.Swapper(layouts))
 	layouts = layouts[:1+random.IntN(3)]
 	at := time.Time{}.Add(time.Duration(7*60+shift) * time.Minute)
 	for i, letter := range random.Perm(20) {
-		entry := wedding.Item{Title: fmt.Sprintf("Task %c.", 'A'+letter)}
+		entry := runsheet.Item{Title: fmt.Sprintf("Task %c.", 'A'+letter)}
 		line := entry.Title
 		if random.IntN(15) == 0 {
 			line += strings.Repeat(" and so on", 30)
@@ -123,8 +124,8 @@ func TestEveryPastedLineIsARowInItsOrder(t *testing.T) {
 		for _, shift := range []int{0, 25} { // the second sheet revises the first
 			text, entries := randomSheet(seed, shift)
 			a.pasteSheet(text, true)
-			rows := slices.DeleteFunc(a.wedding().ViewDraft().Items, func(row wedding.DraftItem) bool { return row.ID == wedding.Ceremony })
-			if !slices.EqualFunc(rows, entries, func(row wedding.DraftItem, entry wedding.Item) bool {
+			rows := slices.DeleteFunc(a.wedding().ViewDraft().Items, func(row runsheet.DraftItem) bool { return row.ID == facts.Ceremony })
+			if !slices.EqualFunc(rows, entries, func(row runsheet.DraftItem, entry runsheet.Item) bool {
 				return strings.HasPrefix(row.Title, entry.Title) && row.Time == entry.Time && (row.Time != "" || row.Check != "")
 			}) {
 				t.Fatalf("seed %d: the sheet\n%s\nbecame %s", seed, text, gridOf(rows))

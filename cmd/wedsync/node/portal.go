@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/portal"
@@ -38,11 +38,11 @@ func (n *Node) openPortal(_ context.Context) (err error) {
 }
 
 // googleClient returns the client for Google calendars. It can make requests once openActors has run.
-func (n *Node) googleClient() adapter.OAuthClient {
+func (n *Node) googleClient() contract.OAuthClient {
 	c := n.cfg.Portal.Google
 	if c.ClientID == "" {
-		return adapter.OAuthClient{}
+		return contract.OAuthClient{}
 	}
 	do := func(ctx context.Context, call *event.Call) *event.Answer { return n.sender.Do(ctx, call) }
-	return adapter.OAuthClient{ID: c.ClientID, Secret: c.ClientSecret, URL: c.URL, Do: do}
+	return contract.OAuthClient{ID: c.ClientID, Secret: c.ClientSecret, URL: c.URL, Do: do}
 }

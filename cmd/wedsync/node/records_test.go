@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -45,9 +45,9 @@ func (a agency) editFacts(body string, args ...any) {
 // wantRowTexts checks a row's JSON as wantTexts does.
 func (a agency) wantRowTexts(id, row string, texts ...string) {
 	a.t.Helper()
-	var table struct{ Items []wedding.Row }
+	var table struct{ Items []messaging.Row }
 	a.must(json.Unmarshal([]byte(a.get("weddings/"+id+"/recipients").text), &table))
-	text, _ := json.Marshal(slices.DeleteFunc(table.Items, func(r wedding.Row) bool { return r.ID != row }))
+	text, _ := json.Marshal(slices.DeleteFunc(table.Items, func(r messaging.Row) bool { return r.ID != row }))
 	a.wantTexts("the row "+row, string(text), texts...)
 }
 

@@ -7,18 +7,21 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // removedRow returns the only row of a removed supplier.
-func (a agency) removedRow() wedding.Row {
+func (a agency) removedRow() messaging.Row {
 	a.t.Helper()
 	var table api.Recipients
 	_, text := a.try("GET /api/weddings/w1/recipients", "")
 	a.must(json.Unmarshal([]byte(text), &table))
-	isRemoved := func(r wedding.Row) bool { return r.Kind == wedding.KindPerson }
+	isRemoved := func(r messaging.Row) bool { return r.Kind == tracking.KindPerson }
 	if len(table.Removed) != 1 || slices.ContainsFunc(table.Items, isRemoved) {
 		a.t.Fatalf("the table is %s", text)
 	}
@@ -38,7 +41,7 @@ func TestARemovedSupplierIsListedUntilSheKnows(t *testing.T) {
 	a.engage("w1", "music", "maeve")
 	a.refuseMail("maeve", 451)
 	a.step("DELETE w1/participants/music", "")
-	if row := a.removedRow(); row.State != wedding.StatePending || row.Name != "maeve" {
+	if row := a.removedRow(); row.State != tracking.StatePending || row.Name != "maeve" {
 		t.Errorf("while her mail is retried: %+v", row)
 	}
 	a.sims.Email.Faults().Clear()
@@ -48,10 +51,10 @@ func TestARemovedSupplierIsListedUntilSheKnows(t *testing.T) {
 	a.engage("w1", "music", "idris")
 	a.refuseMail("idris", 552)
 	a.engage("w1", "music", "maeve")
-	a.answer("maeve", wedding.Answer{Via: "link"})
+	a.answer("maeve", answers.Answer{Via: "link"})
 	a.wantFindings("1/1 removed")
 	row := a.removedRow()
-	if row.State != wedding.Failed || row.Name != "idris" || !row.NeedsAttention {
+	if row.State != tracking.Failed || row.Name != "idris" || !row.NeedsAttention {
 		t.Errorf("after his mail was refused: %+v", row)
 	}
 	for range 2 {
@@ -65,7 +68,7 @@ func TestARemovedSuppliersDetailsCanBeErased(t *testing.T) {
 	a := openStudio(t)
 	a.step("PUT w1/participants/17", `{"name":"Tuva Lind","phone":"+47 400 00 017","email":"tuva@cakes.test"}`)
 	a.step("DELETE w1/participants/17?notify=false", "")
-	if row := a.removedRow(); row.State != wedding.NotNotified || row.Phone == "" {
+	if row := a.removedRow(); row.State != tracking.NotNotified || row.Phone == "" {
 		t.Errorf("after a silent removal: %+v", row)
 	}
 	if status, text := a.try("POST /api/people/erase", `{"person":"tuva@cakes.test"}`); status >= 300 {
@@ -98,7 +101,7 @@ func TestAVacantRoleIsListedUntilItIsSettled(t *testing.T) {
 		{"DELETE w1/conflicts/role:stylist", "", false},
 	} {
 		a.step(step.request, "%s", step.body)
-		if got := a.findings(); strings.Contains(got, wedding.FindingVacancy) != step.vacant {
+		if got := a.findings(); strings.Contains(got, readiness.FindingVacancy) != step.vacant {
 			t.Errorf("after %s %s, the findings are %q", step.request, step.body, got)
 		}
 	}

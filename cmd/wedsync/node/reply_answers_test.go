@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 func TestPlannerRecordsWhatAReplyMeans(t *testing.T) {
@@ -15,7 +15,7 @@ func TestPlannerRecordsWhatAReplyMeans(t *testing.T) {
 	old := a.received(a.sims.Email, 1)
 	a.call("PATCH /api/weddings/w1", `{"place":"Lake House"}`)
 	current := a.received(a.sims.Email, 2)
-	a.awaitRow("rosa", inState(wedding.Delivered))
+	a.awaitRow("rosa", inState(tracking.Delivered))
 	const confirm, signed = "POST /api/weddings/w1/recipients/rosa/confirm", "Confirmed\n\nPetal & Stem Ltd"
 
 	a.reply(old, rosaMail, signed)
@@ -30,14 +30,14 @@ func TestPlannerRecordsWhatAReplyMeans(t *testing.T) {
 	a.reply(current, rosaMail, signed)
 	a.reply(current, rosaMail, "Sadly we are double booked")
 	a.call(confirm, `{"reply":2}`)
-	if row := a.wantState("rosa", wedding.StateConfirmed); row.Unread != 1 || row.Answer.Via != "reply" {
+	if row := a.wantState("rosa", tracking.StateConfirmed); row.Unread != 1 || row.Answer.Via != "reply" {
 		t.Errorf("after the yes: %+v", row)
 	}
 	a.call(confirm, `{"reply":3,"declined":true}`)
 	a.wantStatus(http.StatusPreconditionFailed, "already", confirm, `{"reply":2}`)
-	a.wantState("rosa", wedding.Declined)
+	a.wantState("rosa", tracking.Declined)
 
 	a.reply(current, rosaMail, "The other couple has cancelled, so count us in")
 	a.call(confirm, `{"reply":4}`)
-	a.wantState("rosa", wedding.StateConfirmed)
+	a.wantState("rosa", tracking.StateConfirmed)
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -73,8 +73,8 @@ func (o *office) failNext(sim vendors.Vendor, code string, early bool, send func
 }
 
 func (o *office) hasLostAttempt() bool {
-	return slices.ContainsFunc(o.wedding().Recipients, func(r *wedding.Recipient) bool {
-		return slices.ContainsFunc(r.Pending, func(p *wedding.Pending) bool { return p.Lost })
+	return slices.ContainsFunc(o.wedding().Recipients, func(r *tracking.Recipient) bool {
+		return slices.ContainsFunc(r.Pending, func(p *tracking.Pending) bool { return p.Lost })
 	})
 }
 
@@ -83,14 +83,14 @@ func TestAReportOfFailureMayPrecedeTheResponse(t *testing.T) {
 	for _, c := range []struct {
 		vendor, to, code string
 		hour, messages   int
-		state            wedding.State
+		state            tracking.State
 	}{
-		{"whatsapp", rosaPhone, "131000", 11, 3, wedding.Delivered},
-		{"whatsapp", rosaPhone, "131026", 12, 2, wedding.Failed},
-		{"sms", rosaPhone, "20503", 11, 3, wedding.Delivered},
-		{"sms", rosaPhone, "20503", 12, 3, wedding.Delivered},
-		{"sms", rosaPhone, "30005", 11, 2, wedding.Failed},
-		{"email", rosaMail, "bounce", 11, 2, wedding.Unreachable},
+		{"whatsapp", rosaPhone, "131000", 11, 3, tracking.Delivered},
+		{"whatsapp", rosaPhone, "131026", 12, 2, tracking.Failed},
+		{"sms", rosaPhone, "20503", 11, 3, tracking.Delivered},
+		{"sms", rosaPhone, "20503", 12, 3, tracking.Delivered},
+		{"sms", rosaPhone, "30005", 11, 2, tracking.Failed},
+		{"email", rosaMail, "bounce", 11, 2, tracking.Unreachable},
 	} {
 		for _, early := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s %s from 11 to %d early=%t", c.vendor, c.code, c.hour, early), func(t *testing.T) {
@@ -123,11 +123,11 @@ func TestAFailedRemovalIsShownInEitherOrder(t *testing.T) {
 			a.flush()
 			a.failNext(a.sims.SMS, "30005", early, func() { a.try("DELETE /api/weddings/w1/participants/rosa", "") })
 			var table struct {
-				Removed []struct{ State wedding.State }
+				Removed []struct{ State tracking.State }
 			}
 			_, text := a.try("GET /api/weddings/w1/recipients", "")
 			a.must(json.Unmarshal([]byte(text), &table))
-			if len(table.Removed) != 1 || table.Removed[0].State != wedding.Failed {
+			if len(table.Removed) != 1 || table.Removed[0].State != tracking.Failed {
 				t.Errorf("the removal is not listed as failed: %s", text)
 			}
 		})

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -33,7 +33,7 @@ func (a agency) tokensAt(address string) map[string]string {
 	tokens := map[string]string{}
 	for _, text := range messages {
 		for _, found := range sentToken.FindAllStringSubmatch(text, -1) {
-			tokens[wedding.TokenWedding(found[1])] = found[1]
+			tokens[answers.TokenWedding(found[1])] = found[1]
 		}
 	}
 	return tokens
@@ -56,7 +56,7 @@ func (a agency) confirmFrom(address, id string) {
 	a.t.Helper()
 	w, person, version, err := a.System.Weddings().Open(a.t.Context(), a.tokensAt(address)[id])
 	a.must(err)
-	a.must(a.System.Weddings().Answer(a.t.Context(), w.ID, person, version, wedding.Answer{Via: "link"}))
+	a.must(a.System.Weddings().Answer(a.t.Context(), w.ID, person, version, answers.Answer{Via: "link"}))
 }
 
 func TestACorrectionRevokesTheLinksOfEveryWedding(t *testing.T) {

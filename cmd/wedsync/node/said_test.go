@@ -6,7 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -22,10 +23,10 @@ func (a agency) wantSMS(n int, texts ...string) {
 }
 
 // wantAnswer checks the state of Rosa's row, and that her remarks are the given replies, which did not count.
-func (a agency) wantAnswer(state wedding.State, incomplete ...string) {
+func (a agency) wantAnswer(state tracking.State, incomplete ...string) {
 	a.t.Helper()
 	remarks := a.wantState("rosa", state).Remarks
-	if !slices.EqualFunc(remarks, incomplete, func(r wedding.Remark, text string) bool { return r.Kind == wedding.RemarkIncomplete && r.Text == text }) {
+	if !slices.EqualFunc(remarks, incomplete, func(r answers.Remark, text string) bool { return r.Kind == answers.RemarkIncomplete && r.Text == text }) {
 		a.t.Fatalf("her remarks are %+v, want %q", remarks, incomplete)
 	}
 }
@@ -46,7 +47,7 @@ func TestOKConfirmsOnlyWhatTextsHaveSaid(t *testing.T) {
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"name":"Rosa","mobile":%q}`, rosaPhone)
 	a.wantSMS(1, "07:00 UTC Hair, Hotel Post", "!More details")
 	a.text(rosaPhone, "ok")
-	a.wantAnswer(wedding.StateConfirmed)
+	a.wantAnswer(tracking.StateConfirmed)
 
 	a.planItem("Portraits", "12:00", longNote)
 	a.wantSMS(2, "More details at the link", "!side door")
@@ -56,13 +57,13 @@ func TestOKConfirmsOnlyWhatTextsHaveSaid(t *testing.T) {
 		a.text(rosaPhone, yes)
 		a.wantSMS(4, "Not confirmed yet", "/c/")
 	}
-	a.wantAnswer(wedding.Delivered, "ok", "Yes!")
+	a.wantAnswer(tracking.Delivered, "ok", "Yes!")
 
-	a.must(a.System.Weddings().Answer(t.Context(), "w1", "supplierId=rosa", a.wedding().Version, wedding.Answer{Via: "link"}))
+	a.must(a.System.Weddings().Answer(t.Context(), "w1", "supplierId=rosa", a.wedding().Version, answers.Answer{Via: "link"}))
 	a.planItem("Hair", "08:00", "")
 	a.wantSMS(5, "08:00", "!More details")
 	a.text(rosaPhone, "ok")
-	a.wantAnswer(wedding.StateConfirmed, "ok", "Yes!")
+	a.wantAnswer(tracking.StateConfirmed, "ok", "Yes!")
 }
 
 func TestOKCoversSeveralTexts(t *testing.T) {
@@ -80,7 +81,7 @@ func TestOKCoversSeveralTexts(t *testing.T) {
 	a.must(a.System.Weddings().AskAgain(t.Context(), "w1", "rosa")) // it has no room to repeat them
 	a.wantSMS(sent+4, "Reminder")
 	a.text(rosaPhone, "ok")
-	a.wantAnswer(wedding.StateConfirmed)
+	a.wantAnswer(tracking.StateConfirmed)
 }
 
 func TestOKCoversWhatAMailHasSaid(t *testing.T) {
@@ -90,7 +91,7 @@ func TestOKCoversWhatAMailHasSaid(t *testing.T) {
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"name":"Rosa","mobile":%q,"email":%q}`, rosaPhone, rosaMail)
 	a.wantSMS(1, "!side door")
 	a.text(rosaPhone, "ok")
-	a.wantAnswer(wedding.StateConfirmed)
+	a.wantAnswer(tracking.StateConfirmed)
 }
 
 func TestAButtonConfirmsOnlyWhatWasShown(t *testing.T) {
@@ -104,19 +105,19 @@ func TestAButtonConfirmsOnlyWhatWasShown(t *testing.T) {
 	a.share("rosa", "whatsapp", rosaPhone)
 	a.move("rosa", 15)
 	a.flush()
-	a.wantAnswer(wedding.Delivered)
+	a.wantAnswer(tracking.Delivered)
 	tap := func() {
 		a.post(a.sims.WhatsApp, "whatsapp", vendors.Webhook{Type: "button", Data: map[string]any{"from": rosaPhone[1:], "payload": "confirm:" + a.token("rosa")}})
 	}
 	sent := len(a.sims.WhatsApp.Received())
 	tap()
 	a.wantTexts("the next message", string(a.received(a.sims.WhatsApp, sent+1).Body), "Not confirmed yet")
-	a.wantAnswer(wedding.Delivered, "")
+	a.wantAnswer(tracking.Delivered, "")
 
 	a.call("PATCH /api/weddings/w1", `{"status":"cancelled"}`) // her items no longer matter
 	a.received(a.sims.WhatsApp, sent+2)
 	tap()
-	a.wantAnswer(wedding.StateConfirmed, "")
+	a.wantAnswer(tracking.StateConfirmed, "")
 }
 
 func TestAReplyForTwoAgenciesConfirmsNothing(t *testing.T) {
@@ -124,15 +125,15 @@ func TestAReplyForTwoAgenciesConfirmsNothing(t *testing.T) {
 	product, rose, lily := openAgencies(t)
 	for _, id := range []string{"r1", "l1"} {
 		product.call("PUT /api/weddings/"+id+"/participants/42", `{"name":"Kim","mobile":%q}`, rosaPhone)
-		product.awaitRowOf(id, wedding.Delivered)
+		product.awaitRowOf(id, tracking.Delivered)
 	}
 	lily.call("POST /api/weddings/l1/recipients/42/confirm", `{}`)
 	product.text(rosaPhone, "ok")
-	product.wantWords("r1", wedding.Delivered, "(?)")
+	product.wantWords("r1", tracking.Delivered, "(?)")
 
 	rose.call("POST /api/weddings/r1/recipients/42/confirm", `{}`)
 	product.text(rosaPhone, "I have measles")
-	product.wantWords("l1", wedding.StateConfirmed, "ok(?)", "I have measles(?)")
+	product.wantWords("l1", tracking.StateConfirmed, "ok(?)", "I have measles(?)")
 	product.awaitMail("pia@rose.test", "The text is not shown")
 	product.wantTexts("rose's mail", strings.Join(product.mailsTo("pia@rose.test"), ""), "!measles", "!Lily")
 	product.wantTexts("rose's table", rose.get("weddings/r1/recipients").text, `"needsAttention":true`, `"withheld":true`, "!measles")

@@ -12,7 +12,11 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ws"
@@ -39,7 +43,7 @@ func (a agency) edit(request, body string, args ...any) (s api.ChangedSchedule) 
 	return s
 }
 
-func (a agency) wantTimes(items []wedding.ScheduledItem, want string) {
+func (a agency) wantTimes(items []runsheet.ScheduledItem, want string) {
 	a.t.Helper()
 	var all []string
 	for _, item := range items {
@@ -64,7 +68,7 @@ func (a agency) planDay() (mails int) {
 	a.t.Helper()
 	for _, id := range crew {
 		a.call("PUT /api/weddings/w1/participants/"+id, `{"email":"%s@crew.test"}`, id)
-		a.awaitRow(id, inState(wedding.Delivered))
+		a.awaitRow(id, inState(tracking.Delivered))
 	}
 	a.wantTimes(a.edit("PATCH"+scheduleURL, `{"items":{
 		"ceremony": {"title":"Ceremony","participants":["lens"]},
@@ -73,8 +77,8 @@ func (a agency) planDay() (mails int) {
 		"toast":    {"title":"Tårta & toast","after":"photos","offset":60,"participants":["cake"]},
 		"ferry":    {"title":"Ferry","time":"4 pm","place":"Pier 4","participants":["lens"]}}}`).Items, plannedDay)
 	for _, id := range crew {
-		a.awaitRow(id, inState(wedding.Delivered))
-		a.answer(id, wedding.Answer{Via: "link"})
+		a.awaitRow(id, inState(tracking.Delivered))
+		a.answer(id, answers.Answer{Via: "link"})
 	}
 	a.wantFindings("3/3")
 	return len(a.sims.Email.Received())
@@ -117,15 +121,15 @@ func TestOnlyAffectedSuppliersHearOfTheirNewTimes(t *testing.T) {
 	a.wantMailTo("cake", mails, "15:15", "15:45", "!Sound check", "!Portraits")
 	a.wantMailTo("lens", mails, "13:30", "14:15", "!Sound check", "!toast")
 	a.wantFindings("1/3 unconfirmed unconfirmed")
-	a.wantState("band", wedding.StateConfirmed)
+	a.wantState("band", tracking.StateConfirmed)
 
 	for _, id := range []string{"cake", "lens"} {
-		a.awaitRow(id, inState(wedding.Delivered))
-		a.answer(id, wedding.Answer{Via: "link"})
+		a.awaitRow(id, inState(tracking.Delivered))
+		a.answer(id, answers.Answer{Via: "link"})
 	}
 	a.edit("PATCH"+scheduleURL+"/rig", `{"time":"07:00"}`)
 	a.wantMail(mails+3, "band@crew.test", "Sound check: 07:00 UTC (was 08:15 UTC)")
-	a.awaitRow("band", inState(wedding.Delivered))
+	a.awaitRow("band", inState(tracking.Delivered))
 	a.wantFindings("2/3 unconfirmed")
 	if n := len(a.sims.Email.Received()) - mails; n != 3 {
 		t.Errorf("%d mails were sent, want 3", n)
@@ -141,7 +145,7 @@ func TestTheLiveChannelHasTheItems(t *testing.T) {
 	a.planDay()
 	const channel = "wedsync:wedding:w1"
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"sub": "kim", "iat": a.Now().Unix(), "channels": []string{channel}, "weddingViewer": map[string]any{"owner": wedding.Owner{"supplierId": "band"}},
+		"sub": "kim", "iat": a.Now().Unix(), "channels": []string{channel}, "weddingViewer": map[string]any{"owner": facts.Owner{"supplierId": "band"}},
 	}).SignedString([]byte(agencyKey))
 	a.must(err)
 	c, err := wsclient.Dial(t.Context(), "ws"+strings.TrimPrefix(a.URL(), "http")+ws.Path, token)
@@ -187,7 +191,7 @@ func TestItemEdits(t *testing.T) {
 		}
 	}
 	s := a.edit("PUT"+scheduleURL+"/café", `{"title":"Café","time":"15:00","participants":["lens"]}`)
-	if len(s.Warnings) != 1 || s.Warnings[0].Kind != wedding.WarningOverlap || s.Warnings[0].Participant != "lens" {
+	if len(s.Warnings) != 1 || s.Warnings[0].Kind != runsheet.WarningOverlap || s.Warnings[0].Participant != "lens" {
 		t.Errorf("the warnings are %+v", s.Warnings)
 	}
 	a.edit("DELETE"+scheduleURL+"/café", "")
@@ -238,9 +242,9 @@ func TestALongScheduleAndItsList(t *testing.T) {
 	a := openStudio(t)
 	a.planDay()
 	add := func(from, to int) string {
-		items := map[string]wedding.Item{}
+		items := map[string]runsheet.Item{}
 		for i := from; i < to; i++ {
-			items[fmt.Sprint("cue-", i)] = wedding.Item{
+			items[fmt.Sprint("cue-", i)] = runsheet.Item{
 				Title: fmt.Sprint("Cue ", i%20), After: "ceremony", Offset: 5 * i, Duration: 4, Place: "Deck", Note: "Lights down, then “go”", Participants: []string{crew[i%3]},
 			}
 		}
@@ -260,7 +264,7 @@ func TestALongScheduleAndItsList(t *testing.T) {
 	}
 
 	a.edit("PATCH"+scheduleURL, "%s", add(0, 200))
-	a.wantRefusal(http.StatusUnprocessableEntity, "the maximum is", "PATCH"+scheduleURL, add(200, wedding.MaxItems))
+	a.wantRefusal(http.StatusUnprocessableEntity, "the maximum is", "PATCH"+scheduleURL, add(200, facts.MaxItems))
 	a.edit("PATCH"+scheduleURL+"/ceremony", `{"time":"15:00"}`)
 	var entries []struct{ ID, Time string }
 	w := a.get("weddings/w1")
@@ -269,7 +273,7 @@ func TestALongScheduleAndItsList(t *testing.T) {
 		t.Errorf("%d items, %d entries up to %+v, problems %+v, conflicts %+v", len(w.RunSheet.Items), len(entries), entries[len(entries)-1], w.Problems, w.Conflicts)
 	}
 	for _, id := range crew {
-		a.awaitRow(id, inState(wedding.Delivered))
+		a.awaitRow(id, inState(tracking.Delivered))
 	}
 }
 
@@ -278,7 +282,7 @@ func TestAPublishedListCanBeEditedByItem(t *testing.T) {
 	a := openStudio(t)
 	const list = `[{"time":"13:30","title":"Ceremony"},{"title":"Fireworks"},{"time":"18:00","title":"Dinner","table":4}]`
 	a.emit("couple:updates:w1", "timeline.updated", 0, `"schedule":%s`, list)
-	if w := a.get("weddings/w1"); string(w.Schedule) != list || len(w.Conflicts) != 1 || w.Conflicts[0].Kind != wedding.Contradicts {
+	if w := a.get("weddings/w1"); string(w.Schedule) != list || len(w.Conflicts) != 1 || w.Conflicts[0].Kind != facts.Contradicts {
 		t.Errorf("got %s", w.text)
 	}
 	for _, verb := range []string{"undo", "accept"} {
@@ -399,7 +403,7 @@ func TestADelayThatIsAdjustedIsOneTextMessage(t *testing.T) {
 		got := string(a.received(a.sims.SMS, texts+1).Body) + "\n" + string(a.received(a.sims.SMS, texts+2).Body)
 		got, _ = url.QueryUnescape(got)
 		for _, id := range []string{"cake", "lens"} {
-			a.awaitRow(id, func(r wedding.Row) bool { return r.State == wedding.Delivered || r.State == wedding.StateConfirmed })
+			a.awaitRow(id, func(r messaging.Row) bool { return r.State == tracking.Delivered || r.State == tracking.StateConfirmed })
 		}
 		a.flush()
 		texts += 2
@@ -418,7 +422,7 @@ func TestADelayThatIsAdjustedIsOneTextMessage(t *testing.T) {
 		}
 	}
 	wantTexts("16:05", "14:20")
-	a.wantState("band", wedding.StateConfirmed)
+	a.wantState("band", tracking.StateConfirmed)
 
 	s = a.edit("DELETE"+delay, "")
 	if a.wantTimes(s.Items, plannedDay); s.Delay != 0 || s.Start != a.day(40) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api"
@@ -47,7 +47,7 @@ func TestAnEventIsSettledOnceItsUpdatesAre(t *testing.T) {
 	a := openStudio(t, waitsInRealTime, retriesOnce)
 	for _, name := range []string{"tuva", "odd"} {
 		a.call("PUT /api/weddings/w1/participants/"+name, `{"email":"%s@cakes.test"}`, name)
-		a.awaitRow(name, inState(wedding.Delivered))
+		a.awaitRow(name, inState(tracking.Delivered))
 	}
 	restricted := a.withKey("deliveries:read", `,"channels":["couple:updates:*"]`)
 	publish := func(id string) {
@@ -72,7 +72,7 @@ func TestAnEventFollowsItsDigest(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t, waitsInRealTime, retriesOnce)
 	a.call("PUT /api/weddings/w1/participants/tuva", `{"email":"tuva@cakes.test"}`)
-	a.awaitRow("tuva", inState(wedding.Delivered))
+	a.awaitRow("tuva", inState(tracking.Delivered))
 	a.sims.Email.Faults().Add(vendors.Fault{Status: 554})
 	var patched struct{ Events []struct{ ID string } }
 	a.must(json.Unmarshal([]byte(a.call("PATCH /api/weddings/w1?together=true", `{"place":"Barn","guestCount":20}`).text), &patched))

@@ -18,10 +18,11 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -177,7 +178,7 @@ const stepDelivered = "delivered"
 func (r *trial) awaitIntroduction() {
 	testkit.Eventually(r.t, "the introduction", func() (error, bool) {
 		w, err := r.nodes[0].System.Weddings().Get(r.t.Context(), "w"+r.number)
-		return err, err == nil && slices.ContainsFunc(w.Recipients, func(to *wedding.Recipient) bool { return len(to.Holds) > 0 })
+		return err, err == nil && slices.ContainsFunc(w.Recipients, func(to *tracking.Recipient) bool { return len(to.Holds) > 0 })
 	})
 }
 
@@ -197,7 +198,7 @@ func (r *trial) learn(request, response string) {
 	case "/portal/notify":
 		r.values["$code"] = regexp.MustCompile(`Code: (\d{6})`).FindStringSubmatch(strings.Join(r.mails(r.number), ""))[1]
 	}
-	if c := r.nodes[0].System.Contacts().Of(actors.ContactEditor{}, r.supplier()); len(c.Addresses) > 0 {
+	if c := r.nodes[0].System.Contacts().Of(contacts.Editor{}, r.supplier()); len(c.Addresses) > 0 {
 		r.values["$address"], r.values["$revision"] = c.Addresses[0].Integration, fmt.Sprint(c.Revision)
 	}
 }
@@ -248,7 +249,7 @@ func (r *trial) state() string {
 }
 
 func (r *trial) contacts() (all []string) {
-	for _, c := range r.nodes[0].System.Contacts().List(actors.ContactEditor{}, actors.ContactQuery{Text: r.number}) {
+	for _, c := range r.nodes[0].System.Contacts().List(contacts.Editor{}, contacts.Query{Text: r.number}) {
 		words := []string{"contact", c.Name}
 		for _, a := range c.Addresses {
 			words = append(words, a.Address, a.Unreachable)

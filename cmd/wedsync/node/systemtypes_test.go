@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/gcal"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
@@ -17,7 +17,7 @@ func TestThirdPartiesCannotPublishSystemTypes(t *testing.T) {
 	keys := []agency{product.asSupplier("cake"), product.withKey("channels:publish", `,"channels":["`+channel+`"]`)}
 	for _, name := range []string{
 		event.ParticipantChanged, event.WeddingDeclined, event.WeddingReminder, event.WeddingChanged, event.WeddingErased, event.OutageEnded,
-		event.IncidentEnded, event.TypeAddressCode, event.TypeTeamInvitation, event.TypeWeddingLinks, adapter.TypeCalendarErased,
+		event.IncidentEnded, event.TypeAddressCode, event.TypeTeamInvitation, event.TypeWeddingLinks, gcal.TypeErased,
 	} {
 		wantRefused := func(status int, text string) {
 			t.Helper()

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -105,8 +105,8 @@ func TestASystemThatFollowsChangesGetsTheCancellation(t *testing.T) {
 	a.step("PATCH w1", `{"status":"cancelled"}`)
 	_, rows := a.try("GET /api/weddings/w1/recipients", "")
 	a.wantTexts("the recipients", rows, `"id":"mapping"`, `"id":"target"`, `!"id":"billing"`)
-	a.wantState("mapping", wedding.Delivered)
-	a.wantState("target", wedding.Delivered)
+	a.wantState("mapping", tracking.Delivered)
+	a.wantState("target", tracking.Delivered)
 	a.wantMailsTo("desk@studio.test", 0)
 }
 
@@ -175,7 +175,7 @@ func TestTheUpgradeSendsNothingUntilThePlannerAsksOrTheWeddingChanges(t *testing
 	w, err := a.System.Weddings().Get(t.Context(), "w1")
 	a.must(err)
 	for _, row := range a.System.Weddings().Rows(w) {
-		if row.Kind == wedding.KindPerson || row.ID == "7" {
+		if row.Kind == tracking.KindPerson || row.ID == "7" {
 			a.step("POST w1/recipients/"+row.ID+"/ask", "")
 		}
 	}

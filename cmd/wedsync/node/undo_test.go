@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // manyItems returns the field that gives numbered items one value.
@@ -77,7 +78,7 @@ func TestUndoOfAHistoryThatAnEarlierReleaseHasCut(t *testing.T) {
 	t.Parallel()
 	w := wedding.New("w1")
 	for i := range 24 {
-		c := wedding.Change{Version: uint64(5 + i/20)}
+		c := facts.Change{Version: uint64(5 + i/20)}
 		c.Fact, c.Value = fmt.Sprint("item:a", i), "Shuttle, 09:10"
 		w.History = append(w.History, c)
 	}

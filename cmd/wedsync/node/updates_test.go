@@ -12,7 +12,11 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
@@ -45,7 +49,7 @@ func (a agency) wantMail(n int, texts ...string) {
 	}
 }
 
-func (a agency) answer(supplier string, answer wedding.Answer) {
+func (a agency) answer(supplier string, answer answers.Answer) {
 	a.t.Helper()
 	a.must(a.System.Weddings().Answer(a.t.Context(), "w1", "supplierId="+supplier, a.wedding().Version, answer))
 	a.Settle()
@@ -54,7 +58,7 @@ func (a agency) answer(supplier string, answer wedding.Answer) {
 // findings returns the kinds of the findings of all weddings, after the number of confirmations.
 func (a agency) findings() string {
 	a.t.Helper()
-	var p wedding.Preflight
+	var p readiness.Preflight
 	_, text := a.try("GET /api/preflight?days=60", "")
 	a.must(json.Unmarshal([]byte(text), &p))
 	var all []string
@@ -78,12 +82,12 @@ func TestASupplierIsIntroducedUpdatedAndReleased(t *testing.T) {
 	a.wantFindings("0/0 no_participants")
 	a.call("PUT /api/weddings/w1/participants/17", `{"name":"Tuva","email":"tuva@cakes.test"}`)
 	a.wantMail(1, "Boathouse", "64", "method=REQUEST", "!Reminder", "!(was")
-	a.awaitRow("17", inState(wedding.Delivered))
-	a.answer("17", wedding.Answer{Via: "link"})
+	a.awaitRow("17", inState(tracking.Delivered))
+	a.answer("17", answers.Answer{Via: "link"})
 	a.wantFindings("1/1")
 
 	a.emit("couple:updates:w1", "guest_count.changed", 0, `"guestCount":71`)
-	if row := a.row("17"); row.State == wedding.StateConfirmed {
+	if row := a.row("17"); row.State == tracking.StateConfirmed {
 		t.Errorf("after a change on the couple's channel: %+v", row)
 	}
 	a.wantMail(2, "Guests: 71 (was 64)")
@@ -112,11 +116,11 @@ func TestUpdatesAreSentUnlessTurnedOffOrFiltered(t *testing.T) {
 	a.call("PUT /api/weddings/w1/participants/silent?notify=false", `{}`)
 	a.call("PUT /api/weddings/w1/participants/picky", `{}`)
 	a.wantMail(1, "picky@band.test", "!Guests")
-	a.awaitRow("picky", inState(wedding.Delivered))
-	a.answer("picky", wedding.Answer{Via: "link"})
+	a.awaitRow("picky", inState(tracking.Delivered))
+	a.answer("picky", answers.Answer{Via: "link"})
 	a.emit("couple:updates:w1", "guest_count.changed", 0, `"guestCount":9`)
-	a.wantState("picky", wedding.StateConfirmed)
-	a.wantState("silent", wedding.NotNotified)
+	a.wantState("picky", tracking.StateConfirmed)
+	a.wantState("silent", tracking.NotNotified)
 	a.call("DELETE /api/weddings/w1/participants/silent", "")
 	a.emit("couple:updates:w1", "timeline.updated", 0, `"venue":"Pier 4"`)
 	a.wantMail(2, "picky@band.test", "Pier 4")
@@ -126,14 +130,14 @@ func TestAPostponementAndALostVenueAreAnnounced(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
-	a.awaitRow("17", inState(wedding.Delivered))
-	a.answer("17", wedding.Answer{Via: "link"})
-	if w := a.call("PATCH /api/weddings/w1", `{"status":"postponed"}`); !w.Postponed || w.Start != "" || w.End != "" || w.Status != wedding.Planned {
+	a.awaitRow("17", inState(tracking.Delivered))
+	a.answer("17", answers.Answer{Via: "link"})
+	if w := a.call("PATCH /api/weddings/w1", `{"status":"postponed"}`); !w.Postponed || w.Start != "" || w.End != "" || w.Status != facts.Planned {
 		t.Errorf("got %s", w.text)
 	}
 	a.wantMail(2, "ostponed", "method=CANCEL")
 	a.wantFindings("0/1 moved unconfirmed")
-	a.answer("17", wedding.Answer{Via: "link"})
+	a.answer("17", answers.Answer{Via: "link"})
 	a.wantFindings("")
 
 	if w := a.call("PATCH /api/weddings/w1", `{"start":%q,"place":null}`, a.day(50)); w.Postponed || w.Place+w.Room != "" || !strings.HasPrefix(w.End, a.day(50)[:10]) {
@@ -164,10 +168,10 @@ func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 	await := func(field, prefix string) {
 		t.Helper()
 		testnode.Expect(a.Node, field+" "+prefix, func() (any, bool) { return last(field), strings.HasPrefix(fmt.Sprint(last(field)), prefix) })
-		a.awaitRow("crm", inState(wedding.Delivered))
+		a.awaitRow("crm", inState(tracking.Delivered))
 	}
 	a.call("PUT /api/weddings/w1/participants/23?notify=false", `{}`)
-	a.wantState("crm", wedding.NotNotified)
+	a.wantState("crm", tracking.NotNotified)
 	a.call("POST /api/weddings/w1/recipients/crm/ask", "")
 	await("venue", "Boathouse")
 	await("guestCount", "64")
@@ -181,11 +185,11 @@ func TestADeclineAndItsCommentLast(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
-	a.awaitRow("17", inState(wedding.Delivered))
-	a.answer("17", wedding.Answer{Declined: true, Comment: "My oven is broken", Via: "link"})
+	a.awaitRow("17", inState(tracking.Delivered))
+	a.answer("17", answers.Answer{Declined: true, Comment: "My oven is broken", Via: "link"})
 	a.call("PATCH /api/weddings/w1", `{"guestCount":63}`)
-	a.answer("17", wedding.Answer{Via: "link"})
-	if row := a.wantState("17", wedding.Declined); row.Unread != 2 || row.Remarks[0].Text != "My oven is broken" || a.get("weddings/w1").Unread != 2 {
+	a.answer("17", answers.Answer{Via: "link"})
+	if row := a.wantState("17", tracking.Declined); row.Unread != 2 || row.Remarks[0].Text != "My oven is broken" || a.get("weddings/w1").Unread != 2 {
 		t.Errorf("got %+v", row)
 	}
 	a.call("POST /api/weddings/w1/remarks/read", `{"upTo":1,"row":"17"}`)
@@ -197,8 +201,8 @@ func TestADeclineAndItsCommentLast(t *testing.T) {
 		t.Errorf("a second withdrawal: %d %s", status, text)
 	}
 
-	a.answer("17", wedding.Answer{Via: "link"})
-	a.must(a.System.Weddings().AddRemark(t.Context(), "w1", wedding.Remark{Person: "supplierId=17", Kind: wedding.RemarkReply, Text: "It broke again"}))
+	a.answer("17", answers.Answer{Via: "link"})
+	a.must(a.System.Weddings().AddRemark(t.Context(), "w1", answers.Remark{Person: "supplierId=17", Kind: answers.RemarkReply, Text: "It broke again"}))
 	a.wantFindings("0/1 replied")
 	a.call("DELETE /api/weddings/w1/participants/17", "")
 	if remarks := a.get("weddings/w1/remarks").text; !strings.Contains(remarks, "It broke again") || strings.Contains(remarks, "supplierId") {
@@ -210,9 +214,9 @@ func TestAYesFromAMistypedAddressDoesNotCount(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuve@cakes.test"}`)
-	a.awaitRow("17", inState(wedding.Delivered))
+	a.awaitRow("17", inState(tracking.Delivered))
 	stranger := a.wedding().TokenAt("supplierId=17", "tuve@cakes.test")
-	a.answer("17", wedding.Answer{Via: "link"})
+	a.answer("17", answers.Answer{Via: "link"})
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
 	a.wantMail(2, "tuva@cakes.test", "method=REQUEST")
 	a.wantFindings("0/1 unconfirmed")
@@ -226,8 +230,8 @@ func TestAPostponedWeddingIsListedUnderTheDateThatPeopleExpect(t *testing.T) {
 	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{}`)
 	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(55))
-	a.answer("17", wedding.Answer{Via: wedding.ViaPhone})
-	a.awaitRow("archive", func(r wedding.Row) bool { return r.Holds[wedding.FactStart] == a.day(55) })
+	a.answer("17", answers.Answer{Via: answers.ViaPhone})
+	a.awaitRow("archive", func(r messaging.Row) bool { return r.Holds[facts.Start] == a.day(55) })
 	a.call("PATCH /api/weddings/w1", `{"status":"postponed"}`)
 	if _, text := a.try("GET /api/preflight?days=60", ""); !strings.Contains(text, `"movedFrom":"`+a.day(55)) {
 		t.Errorf("got %s", text)

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // hireHarpist adds a supplier who plays after the ceremony at 14:00. It returns a function that makes a request, and checks the one mail
@@ -26,7 +27,7 @@ func (a agency) hireHarpist() func(request, body string, texts ...string) {
 		mails++
 		a.wantMail(mails, texts...)
 		a.advanceTo(monday.Add(time.Duration(mails) * day))
-		a.answer("1", wedding.Answer{Via: "link"})
+		a.answer("1", answers.Answer{Via: "link"})
 	}
 	step("PUT /api/weddings/w1/participants/1", `{"name":"Ines","role":"Harpist","email":"ines@crew.test"}`,
 		". Wedding details. Your call time: 14:00", "T140000Z")
@@ -56,7 +57,7 @@ func TestAPostponementMarksNoHours(t *testing.T) {
 	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(90))
 	a.wantMail(3, ". New date: ", ". Your call time: 14:00", "17:30  Play for the guests", "!(changed)", "!(was", "!More changes")
 	changes := a.wedding().Question("supplierId=1", monday).Changes
-	if !slices.ContainsFunc(changes, func(c event.FactChange) bool { return c.Fact == wedding.FactStart }) {
+	if !slices.ContainsFunc(changes, func(c event.FactChange) bool { return c.Fact == facts.Start }) {
 		t.Errorf("the call sheet's changes lack the date: %+v", changes)
 	}
 }

@@ -8,9 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -29,23 +32,23 @@ func (o *office) tell(channel, id string, days int) {
 		Channel: channel, Type: "timeline.updated", Source: "api", Payload: fmt.Appendf(nil, `{"coupleId":%q,"ceremonyTime":%q}`, id, start),
 	})
 	o.must(err)
-	testnode.Expect(o.Node, "the start of "+id, func() (wedding.Row, bool) {
+	testnode.Expect(o.Node, "the start of "+id, func() (messaging.Row, bool) {
 		row := o.onlyRow(id)
-		return row, row.Holds[wedding.FactStart] == start
+		return row, row.Holds[facts.Start] == start
 	})
 }
 
-func (o *office) onlyRow(id string) wedding.Row {
+func (o *office) onlyRow(id string) messaging.Row {
 	if w, err := o.System.Weddings().Get(o.t.Context(), id); err == nil {
 		for _, row := range o.System.Weddings().Rows(w) {
 			return row
 		}
 	}
-	return wedding.Row{}
+	return messaging.Row{}
 }
 
 // wantWords checks the state and the remarks of a wedding's only row. An unclear remark ends with "(?)".
-func (o *office) wantWords(id string, state wedding.State, want ...string) {
+func (o *office) wantWords(id string, state tracking.State, want ...string) {
 	o.t.Helper()
 	row := o.onlyRow(id)
 	var got []string
@@ -67,10 +70,10 @@ func TestRepliesFindTheirWeddings(t *testing.T) {
 	o.tell(dashboard, "past", -200)
 	o.tell(dashboard, "older", -300)
 	o.text(rosaPhone, "Found a scarf")
-	o.wantWords("w1", wedding.NotNotified, "Found a scarf") // it has no date yet
+	o.wantWords("w1", tracking.NotNotified, "Found a scarf") // it has no date yet
 	o.must(o.System.Weddings().RemoveParticipant(t.Context(), "w1", "rosa"))
 	o.text(rosaPhone, "Invoice?")
-	o.wantWords("past", wedding.Delivered, "Invoice?")
+	o.wantWords("past", tracking.Delivered, "Invoice?")
 
 	o.tell(dashboard, "w2", 7)
 	o.tell(dashboard, "w3", 14)
@@ -82,13 +85,13 @@ func TestRepliesFindTheirWeddings(t *testing.T) {
 	w3, err := o.System.Weddings().Get(t.Context(), "w3")
 	o.must(err)
 	o.text(rosaPhone, "Disliked “At 15:00 https://sync.test/c/"+w3.Token("supplierId=rosa")+"”")
-	o.wantWords("w2", wedding.Delivered, "Oui(?)")
-	o.wantWords("w3", wedding.Delivered, "Oui(?)", "Disliked “…”")
+	o.wantWords("w2", tracking.Delivered, "Oui(?)")
+	o.wantWords("w3", tracking.Delivered, "Oui(?)", "Disliked “…”")
 
-	o.must(o.System.Weddings().Answer(t.Context(), "w3", "supplierId=rosa", w3.Version, wedding.Answer{Via: "link"}))
+	o.must(o.System.Weddings().Answer(t.Context(), "w3", "supplierId=rosa", w3.Version, answers.Answer{Via: "link"}))
 	o.text(rosaPhone, "¡Sí, gracias!")
-	o.wantWords("w2", wedding.StateConfirmed, "Oui(?)")
-	o.wantWords("older", wedding.Delivered)
+	o.wantWords("w2", tracking.StateConfirmed, "Oui(?)")
+	o.wantWords("older", tracking.Delivered)
 }
 
 func TestOnlyATimelyPlainYesConfirms(t *testing.T) {
@@ -98,14 +101,14 @@ func TestOnlyATimelyPlainYesConfirms(t *testing.T) {
 		ID: "couple", Pattern: "wedding:timeline:w5", Targets: []event.Target{{Integration: "whatsapp", Recipients: []string{"+55 11 98765 4321"}}},
 	})
 	o.must(err)
-	write := func(s adapter.Signal) {
+	write := func(s contract.Signal) {
 		t.Helper()
-		s.Kind, s.Address = adapter.SignalReply, "551187654321" // as WhatsApp reports that number
+		s.Kind, s.Address = contract.SignalReply, "551187654321" // as WhatsApp reports that number
 		o.must(o.System.HandleSignal(t.Context(), "whatsapp", &s))
 	}
 	o.tell("wedding:timeline:w5", "w5", 0)
 	var said []string
-	for _, s := range []adapter.Signal{
+	for _, s := range []contract.Signal{
 		{Text: "ok?"},
 		{Text: "yes, but later"},
 		{Text: "thanks"},
@@ -117,9 +120,9 @@ func TestOnlyATimelyPlainYesConfirms(t *testing.T) {
 		write(s)
 		said = append(said, s.Text)
 	}
-	o.wantWords("w5", wedding.Delivered, said...)
-	write(adapter.Signal{Text: "D’accord, merci !"})
-	o.wantWords("w5", wedding.StateConfirmed, said...)
+	o.wantWords("w5", tracking.Delivered, said...)
+	write(contract.Signal{Text: "D’accord, merci !"})
+	o.wantWords("w5", tracking.StateConfirmed, said...)
 }
 
 func TestYesAfterADeclineAndAStop(t *testing.T) {
@@ -127,13 +130,13 @@ func TestYesAfterADeclineAndAStop(t *testing.T) {
 	o := openOffice(t)
 	o.share("rosa", "sms", rosaPhone)
 	o.tell("supplier:dashboard:rosa", "w1", 0)
-	o.must(o.System.Weddings().Answer(t.Context(), "w1", "supplierId=rosa", o.wedding().Version, wedding.Answer{Declined: true, Via: "link"}))
+	o.must(o.System.Weddings().Answer(t.Context(), "w1", "supplierId=rosa", o.wedding().Version, answers.Answer{Declined: true, Via: "link"}))
 	o.text(rosaPhone, "ok")
-	o.wantWords("w1", wedding.Declined, "ok")
+	o.wantWords("w1", tracking.Declined, "ok")
 	o.tell("supplier:dashboard:rosa", "w1", 7)
 	o.text(rosaPhone, "STOP")
 	o.text(rosaPhone, "YES")
-	if o.wantWords("w1", wedding.StateConfirmed, "ok"); o.row("rosa").Methods[0].Unreachable != "" {
+	if o.wantWords("w1", tracking.StateConfirmed, "ok"); o.row("rosa").Methods[0].Unreachable != "" {
 		t.Errorf("still opted out: %+v", o.row("rosa"))
 	}
 }
@@ -147,7 +150,7 @@ func TestAReplyClearsOnlyABounce(t *testing.T) {
 		unverified bool
 	}{{"bounced", "bounced", true}, {"bounced", "", false}, {"unsubscribed", "unsubscribed", false}} {
 		o.must(o.System.Weddings().MarkUnreachable(t.Context(), "email", rosaMail, test.mark))
-		o.must(o.System.HandleSignal(t.Context(), "email", &adapter.Signal{Kind: adapter.SignalReply, Address: rosaMail, Text: "Back", Unverified: test.unverified}))
+		o.must(o.System.HandleSignal(t.Context(), "email", &contract.Signal{Kind: contract.SignalReply, Address: rosaMail, Text: "Back", Unverified: test.unverified}))
 		if got := o.row("rosa").Methods[0].Unreachable; got != test.want {
 			t.Errorf("%+v: the mark is %q", test, got)
 		}
@@ -163,7 +166,7 @@ func TestSlackThreadsAndCertificateChecks(t *testing.T) {
 		"user": "U7", "channel": "C77", "ts": fmt.Sprint(o.now().Unix()+1, ".1"), "thread_ts": "1.1", "text": "ok",
 	}})
 	o.must(err)
-	o.wantWords("w1", wedding.Delivered, "ok")
+	o.wantWords("w1", tracking.Delivered, "ok")
 	for form, want := range map[string]int{"ssl_check=1&token=t": http.StatusOK, "command=%2Fwedding": http.StatusUnauthorized} {
 		response, err := http.Post(o.hook("slack", "slack"), "application/x-www-form-urlencoded", strings.NewReader(form))
 		o.must(err)
@@ -181,7 +184,7 @@ func TestARemovedSupplierIsStillHeard(t *testing.T) {
 	o.tell("supplier:dashboard:rosa", "w2", 7)
 	o.must(o.System.Weddings().RemoveParticipant(t.Context(), "w1", "rosa"))
 	o.text(rosaPhone, "Okay")
-	o.wantWords("w2", wedding.Delivered, "Okay(?)")
+	o.wantWords("w2", tracking.Delivered, "Okay(?)")
 	if said := o.wedding().Remarks; len(said) != 1 || said[0].Person != "supplierId=rosa" {
 		t.Errorf("the wedding that she has left has %+v", said)
 	}

@@ -5,16 +5,17 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Facts returns a wedding for a viewer who may not know its suppliers.
 func Facts(w *wedding.Wedding) *wedding.View {
-	v := w.View(wedding.Owner{"": "nobody"}) // has no bookings and no roles
+	v := w.View(facts.Owner{"": "nobody"}) // has no bookings and no roles
 	v.Schedule = withoutParticipants(v.Schedule)
-	if f, ok := v.Facts[wedding.FactSchedule]; ok {
+	if f, ok := v.Facts[facts.Schedule]; ok {
 		f.Value = withoutParticipants(f.Value)
 		f.Previous = withoutParticipants(f.Previous)
-		v.Facts[wedding.FactSchedule] = f
+		v.Facts[facts.Schedule] = f
 	}
 	return v
 }

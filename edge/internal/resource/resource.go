@@ -8,19 +8,19 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // ContactChange lists the fields of a contact to change. An empty value clears a field.
 type ContactChange struct {
-	Name       *string                  `json:"name,omitempty" maxLength:"200"`
-	Role       *string                  `json:"role,omitempty" maxLength:"80"`
-	Language   *string                  `json:"language,omitempty" maxLength:"35"`
-	TimeZone   *string                  `json:"timeZone,omitempty" maxLength:"64"`
-	QuietHours *actors.ContactHours     `json:"quietHours,omitempty" doc:"An empty object removes them."`
-	Prefers    *string                  `json:"prefers,omitempty" maxLength:"32" doc:"The kind of one of the addresses, such as email."`
-	Addresses  *[]actors.ContactAddress `json:"addresses,omitempty" doc:"Replaces the list. An address that the contact already has keeps its settings."`
+	Name       *string                    `json:"name,omitempty" maxLength:"200"`
+	Role       *string                    `json:"role,omitempty" maxLength:"80"`
+	Language   *string                    `json:"language,omitempty" maxLength:"35"`
+	TimeZone   *string                    `json:"timeZone,omitempty" maxLength:"64"`
+	QuietHours *contacts.Hours            `json:"quietHours,omitempty" doc:"An empty object removes them."`
+	Prefers    *string                    `json:"prefers,omitempty" maxLength:"32" doc:"The kind of one of the addresses, such as email."`
+	Addresses  *[]contacts.ContactAddress `json:"addresses,omitempty" doc:"Replaces the list. An address that the contact already has keeps its settings."`
 }
 
 // SamePerson reports whether two participants have the same owner.
@@ -28,7 +28,7 @@ func (p *Participant) SamePerson(other *Participant) bool { return maps.Equal(p.
 
 // FreeID returns an id for the participant that none of a wedding's participants has. It is the supplier's id if possible.
 func (p *Participant) FreeID(present []Participant) string {
-	stem := cmp.Or(p.Owner[wedding.SupplierVar], "supplier")
+	stem := cmp.Or(p.Owner[facts.SupplierVar], "supplier")
 	id := stem
 	for n := 2; slices.ContainsFunc(present, func(other Participant) bool { return other.ID == id }); n++ {
 		id = stem + "-" + strconv.Itoa(n)

@@ -8,6 +8,7 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 )
 
 // waves is the picture for a vendor without an icon.
@@ -15,7 +16,7 @@ const waves = "M5 8a8 8 0 000 8M8.500 10a4 4 0 000 4M15.500 10a4 4 0 010 4M19 8a
 
 // Of returns a vendor's icon. Screen readers ignore it, so the caller must show the vendor's name next to it.
 func Of(vendor string) templ.Component {
-	var icon adapter.Icon
+	var icon contract.Icon
 	if a, err := adapter.Lookup(vendor); err == nil {
 		icon = a.Describe().Icon
 	}

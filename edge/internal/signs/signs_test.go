@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/internal/signs"
 )
 
@@ -21,7 +22,7 @@ func draw(t *testing.T, vendor string) string {
 func TestVendorsHaveSigns(t *testing.T) {
 	t.Parallel()
 	whose := map[string]string{draw(t, "nobody"): "nobody"}
-	for _, id := range adapter.Vendors() {
+	for _, id := range contract.Vendors() {
 		vendor, err := adapter.Lookup(id)
 		if err != nil {
 			t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Check returns an *event.FieldError if an ID could mean another wedding than found, to which it leads. couples has the weddings
@@ -108,7 +109,7 @@ func includesAll(names, wanted []string) bool {
 
 // NamesIn returns the words of a couple's names in order, so that "Ben and Ana" is the same as "Ana & Ben's Wedding".
 func NamesIn(couple string) []string {
-	words := slices.DeleteFunc(strings.FieldsFunc(wedding.Fold(couple), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), func(word string) bool {
+	words := slices.DeleteFunc(strings.FieldsFunc(facts.Fold(couple), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), func(word string) bool {
 		return slices.Contains([]string{"and", "und", "et", "y", "e", "en", "s", "wedding", "hochzeit", "mariage", "boda", "matrimonio"}, word)
 	})
 	slices.Sort(words)

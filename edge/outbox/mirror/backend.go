@@ -15,8 +15,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -26,8 +28,8 @@ import (
 type Env struct {
 	Backend
 	Outbox
-	Weddings *actors.Weddings
-	Contacts *actors.Contacts
+	Weddings *weddings.Client
+	Contacts *contacts.Service
 	Now      func() time.Time
 
 	shortage *shortage // set by Apply
@@ -57,7 +59,7 @@ type Backend interface {
 // Finder reads weddings.
 type Finder interface {
 	// ReadWedding also returns the owner as whom the caller sees it. The error may be [wedding.ErrNotFound].
-	ReadWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error)
+	ReadWedding(ctx context.Context, id string) (*wedding.Wedding, facts.Owner, error)
 	// WeddingOrNew returns an empty wedding if none is stored.
 	WeddingOrNew(ctx context.Context, id string) (*wedding.Wedding, error)
 }
@@ -65,7 +67,7 @@ type Finder interface {
 // Editor changes weddings.
 type Editor interface {
 	// Edit applies the edit that fill describes, unless it has no changes. It calls fill again after a concurrent change.
-	Edit(ctx context.Context, id string, fill func(*wedding.Wedding, *actors.WeddingEdit) error) error
+	Edit(ctx context.Context, id string, fill func(*wedding.Wedding, *weddings.Edit) error) error
 	Assign(ctx context.Context, id, agency string) error
 	DeleteWedding(ctx context.Context, id string) error
 }
@@ -75,9 +77,9 @@ type Validator interface {
 	// Field reports whether a wedding's patch has such a field, and whether that field is a fact.
 	Field(name string) (known, isFact bool)
 	// ReadFacts checks and sanitizes new values.
-	ReadFacts(changes wedding.Changes) (wedding.Changes, error)
+	ReadFacts(changes facts.Changes) (facts.Changes, error)
 	// ItemChanges returns the changes that set the given fields of items, and remove the items that are nil.
-	ItemChanges(w *wedding.Wedding, items map[string]Fields) (wedding.Changes, error)
+	ItemChanges(w *wedding.Wedding, items map[string]Fields) (facts.Changes, error)
 }
 
 // People changes a wedding's participants and its couple's addresses.
@@ -90,7 +92,7 @@ type People interface {
 // ContactStore changes contacts.
 type ContactStore interface {
 	// PutContact creates or changes a contact. An address that is nil stays as it is.
-	PutContact(ctx context.Context, owner wedding.Owner, change resource.ContactChange, email, mobile *string) error
+	PutContact(ctx context.Context, owner facts.Owner, change resource.ContactChange, email, mobile *string) error
 	DeleteContact(ctx context.Context, id string) error
 }
 

@@ -13,9 +13,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 )
@@ -182,8 +183,8 @@ func existingSubjects(ctx context.Context, env Env) (map[string]string, error) {
 			}
 		}
 	}
-	for _, c := range env.Contacts.List(actors.ContactEditor{}, actors.ContactQuery{}) {
-		add(kindContact + " " + c.Owner[wedding.SupplierVar])
+	for _, c := range env.Contacts.List(contacts.Editor{}, contacts.Query{}) {
+		add(kindContact + " " + c.Owner[facts.SupplierVar])
 	}
 	return subjects, nil
 }

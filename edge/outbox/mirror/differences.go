@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // OutboxDifference is a value or a row on which the product's tables and wedsync disagree.
@@ -126,7 +126,7 @@ func (s *subject) differences(key rowKey, country string) (all []OutboxDifferenc
 	if row == nil {
 		return s.surplus(key)
 	}
-	isMissing := !s.held[key] && key != rowKey{kindItem, wedding.Ceremony}
+	isMissing := !s.held[key] && key != rowKey{kindItem, facts.Ceremony}
 	if isMissing && (key != weddingRow || s.vanished()) {
 		return []OutboxDifference{{Product: "present", Wedsync: "missing", Cause: s.cause(key, presence, encode(true))}}
 	}
@@ -144,7 +144,7 @@ func (s *subject) differences(key rowKey, country string) (all []OutboxDifferenc
 func (s *subject) surplus(key rowKey) []OutboxDifference {
 	d := OutboxDifference{Product: "missing", Wedsync: "present", Cause: causeUnread}
 	switch last := s.lastRead(key); {
-	case !s.held[key], !s.lacks(key), key == rowKey{kindItem, wedding.Ceremony}, last == nil && key == s.root():
+	case !s.held[key], !s.lacks(key), key == rowKey{kindItem, facts.Ceremony}, last == nil && key == s.root():
 		return nil
 	case last == nil:
 		d.Cause = causeEdited
@@ -156,12 +156,12 @@ func (s *subject) surplus(key rowKey) []OutboxDifference {
 
 // counts reports whether wedsync is expected to show a field's value.
 func (s *subject) counts(key rowKey, name, cause string) bool {
-	isDate := name == wedding.FactStart || name == wedding.FactEnd
+	isDate := name == facts.Start || name == facts.End
 	hasDefault := slices.Contains([]string{"notify", "owner", "channels", "prefers", "email", "mobile", "time", startField}, name)
 	switch {
 	case key == weddingRow:
 		return !isDate || !ignoresDate(s.wedding, s.rows[key])
-	case name == wedding.FactEnd:
+	case name == facts.End:
 		return false
 	case isDate && (s.wedding.Start().IsZero() || ignoresDate(s.wedding, s.rows[weddingRow])):
 		return cause == causeInvalid

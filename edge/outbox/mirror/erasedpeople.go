@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/keeper/privacy"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // predatesErasure reports whether anyone has been erased since one of the writes was made.
@@ -31,7 +31,7 @@ func (s *subject) withoutErased(writes Writes) Writes {
 }
 
 // noteErasedPeople withholds the tables' values that some erasures have taken, unless the product has written them since.
-func (p *plan) noteErasedPeople(erased actors.Tombstones) {
+func (p *plan) noteErasedPeople(erased privacy.Tombstones) {
 	for key, row := range p.rows {
 		for _, name := range p.erasedFields(erased, key, row) {
 			if p.marked[key][name] == nil {
@@ -43,7 +43,7 @@ func (p *plan) noteErasedPeople(erased actors.Tombstones) {
 
 // erasedFields returns the fields of a row that some erasures cover: those that have an erased address, those that identify an erased
 // supplier, and all of a contact that is gone.
-func (s *subject) erasedFields(erased actors.Tombstones, key rowKey, row Fields) (names []string) {
+func (s *subject) erasedFields(erased privacy.Tombstones, key rowKey, row Fields) (names []string) {
 	if len(erased) == 0 {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (s *subject) erasedFields(erased actors.Tombstones, key rowKey, row Fields)
 
 // isErasedSupplier reports whether a participant's or a contact's row is an erased person's. Its addresses decide if it has any, because
 // the product may have given the key to someone else.
-func (s *subject) isErasedSupplier(erased actors.Tombstones, key rowKey, row Fields) bool {
+func (s *subject) isErasedSupplier(erased privacy.Tombstones, key rowKey, row Fields) bool {
 	if key.kind != kindParticipant && key.kind != kindContact {
 		return false
 	}
@@ -73,7 +73,7 @@ func (s *subject) isErasedSupplier(erased actors.Tombstones, key rowKey, row Fie
 	if len(addresses) > 0 {
 		return erased.Mention(s.wedding.Agency, encode(addresses))
 	}
-	owner := wedding.Owner{wedding.SupplierVar: key.id}
+	owner := facts.Owner{facts.SupplierVar: key.id}
 	if p := s.wedding.ParticipantByID(key.id); p != nil {
 		owner = p.Owner
 	}

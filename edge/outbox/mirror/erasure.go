@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // erasuresKnownFor is how far back [Reading.Erased] can see.
@@ -14,7 +14,7 @@ const erasuresKnownFor = 90 * 24 * time.Hour
 
 // identifies reports whether a field says who someone is.
 func identifies(name string) bool {
-	return slices.Contains([]string{wedding.FactCouple, coupleAddressesField, "name", "email", "mobile", "phone", "addresses"}, name)
+	return slices.Contains([]string{facts.Couple, coupleAddressesField, "name", "email", "mobile", "phone", "addresses"}, name)
 }
 
 // valueKey returns the key of a value in baseline.Erased. row and sum are checksums.
@@ -40,7 +40,7 @@ func (p *plan) followErasure(reading Reading) {
 		p.noteErased(p.base.Rows)
 	}
 	if f := p.lastRead(weddingRow)[coupleAddressesField]; f.is(applied) && p.exists() && p.lacks(weddingRow) {
-		if len(p.env.Contacts.OfCouple(actors.ContactEditor{}, p.wedding).Addresses) == 0 { // they can be erased without the wedding
+		if len(p.env.Contacts.OfCouple(contacts.Editor{}, p.wedding).Addresses) == 0 { // they can be erased without the wedding
 			p.noteErased(map[string]rowState{p.sum(weddingRow.String()): {coupleAddressesField: f}})
 		}
 	}
@@ -66,7 +66,7 @@ func (p *plan) isSomeoneElse() bool {
 			named = true
 		}
 	}
-	return named || row.text(wedding.FactStart) != "" && !p.withholds(root, wedding.FactStart)
+	return named || row.text(facts.Start) != "" && !p.withholds(root, facts.Start)
 }
 
 // startOver has all rows written for the key's new holder, who may well have the same venue and suppliers.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -56,7 +57,7 @@ func Expire(ctx context.Context, env Env) error {
 
 // rowDay returns the date in the product's row for a wedding, or zero if there is none.
 func (s *subject) rowDay() time.Time {
-	for _, name := range []string{wedding.FactStart, "date"} {
+	for _, name := range []string{facts.Start, "date"} {
 		text := s.rows[weddingRow].text(name)
 		if day, err := time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))]); err == nil {
 			return day

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 )
@@ -59,7 +59,7 @@ func inMinutes(raw json.RawMessage) json.RawMessage {
 
 // localize gives the timestamps that have no offset the offset of a time zone, if that is known.
 func (f Fields) localize(zone string) {
-	for _, name := range []string{wedding.FactStart, wedding.FactEnd, "setupTime"} {
+	for _, name := range []string{facts.Start, facts.End, "setupTime"} {
 		if location := fact.Location(zone); location != nil {
 			if at, err := time.ParseInLocation("2006-01-02T15:04:05", f.text(name), location); err == nil {
 				f[name] = encode(at.Format(time.RFC3339))

@@ -4,8 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // isHarmless reports whether a removal from a wedding sends no message and discards no work.
@@ -15,8 +16,8 @@ func (s *subject) isHarmless(r OutboxRemoval) bool {
 		return false
 	}
 	deletes := r.Action == actionRemove && r.Kind == kindWedding // webhooks get no event for that
-	hears := func(to *wedding.Recipient) bool { return to.Personal || !deletes }
-	if slices.ContainsFunc(w.Recipients, hears) || len(s.env.Contacts.OfCouple(actors.ContactEditor{}, w).Addresses) > 0 {
+	hears := func(to *tracking.Recipient) bool { return to.Personal || !deletes }
+	if slices.ContainsFunc(w.Recipients, hears) || len(s.env.Contacts.OfCouple(contacts.Editor{}, w).Addresses) > 0 {
 		return false
 	}
 	return r.Action == actionCancel || !s.hasOwnWork()
@@ -26,7 +27,7 @@ func (s *subject) isHarmless(r OutboxRemoval) bool {
 func (s *subject) hasOwnWork() bool {
 	for name, f := range s.wedding.Facts {
 		value := f.Current().Value
-		id, isItem := strings.CutPrefix(name, wedding.ItemPrefix)
+		id, isItem := strings.CutPrefix(name, facts.ItemPrefix)
 		switch {
 		case value == "":
 		case isItem:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 const (
@@ -103,7 +104,7 @@ func (w Write) facts() []string {
 	case setWedding:
 		return slices.Collect(maps.Keys(w.Fields))
 	case setItem, removeItem:
-		return []string{wedding.ItemPrefix + w.ID}
+		return []string{facts.ItemPrefix + w.ID}
 	}
 	return nil
 }
@@ -116,6 +117,6 @@ func (m *mirror) statedSinceHold(w *wedding.Wedding, name string) bool {
 	}
 	isNewer := func(name string) bool { return w.Facts[name].Current().Stamp.Seq > position }
 	f, _ := fact.Named(name)
-	startMoved := f.Type == fact.Time && isNewer(wedding.FactStart)
+	startMoved := f.Type == fact.Time && isNewer(facts.Start)
 	return isNewer(name) || isNewer(f.Within) || startMoved
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 const (
@@ -33,7 +34,7 @@ func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[
 		if n.replaced {
 			fields.clearOthers("title", "time", "day", "after", "offset", "duration", "place", "note", participantsField, "roles", "info")
 		}
-		var item wedding.Item
+		var item runsheet.Item
 		if fields.text("time") == "" && fields.text("after") == "" && moved.FixAt(&item, fields.text(startField)) == nil {
 			delete(fields, startField)
 			delete(fields, "end")
@@ -46,7 +47,7 @@ func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[
 }
 
 // placeOf describes where an item is in its wedding's day. Only an edit of the item changes that.
-func placeOf(item wedding.Item) string { return fmt.Sprint(item.Day, " ", item.Time) }
+func placeOf(item runsheet.Item) string { return fmt.Sprint(item.Day, " ", item.Time) }
 
 // itemAt returns the item and the field that a path such as items.7.title names, or nil.
 func itemAt(items []*netChange, path string) (found *netChange, field string) {

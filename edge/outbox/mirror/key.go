@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 )
@@ -14,14 +15,14 @@ import (
 // number to a couple, and patient says whether to wait for such events.
 func (env Env) resolveKey(ctx context.Context, key, couple string, patient bool) (string, error) {
 	found, _, err := env.ReadWedding(ctx, key)
-	if errors.Is(err, wedding.ErrNotFound) && patient && env.Weddings != nil && event.ParseWeddingName(key).IsNumber() {
+	if errors.Is(err, facts.ErrNotFound) && patient && env.Weddings != nil && event.ParseWeddingName(key).IsNumber() {
 		if err := env.Weddings.AwaitEarlierEdits(ctx, wedding.New(key)); err != nil {
 			return "", err
 		}
 		found, _, err = env.ReadWedding(ctx, key)
 	}
 	switch {
-	case errors.Is(err, wedding.ErrNotFound):
+	case errors.Is(err, facts.ErrNotFound):
 		return key, nil
 	case err != nil:
 		return "", err
@@ -35,8 +36,8 @@ func (m *mirror) coupleNames() string {
 	case n == nil:
 		return ""
 	case len(n.unchanged) > 0:
-		return resource.PlainValue(n.unchanged[wedding.FactCouple])
+		return resource.PlainValue(n.unchanged[facts.Couple])
 	default:
-		return resource.PlainValue(n.fields[wedding.FactCouple])
+		return resource.PlainValue(n.fields[facts.Couple])
 	}
 }

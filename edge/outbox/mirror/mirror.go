@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/keeper/privacy"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Write is one write from the product's database; see docs/build/outbox.md.
@@ -39,7 +39,7 @@ type Writes struct {
 	// Reading is set if some of them are marks.
 	Reading Reading
 	// Tombstones are the recent erasures. A write loses the data of the people who were erased after it was made.
-	Tombstones actors.Tombstones
+	Tombstones privacy.Tombstones
 	// Guard is optional. Without it, no removal waits.
 	Guard Guard
 	// NoHold is set while a node runs that would misread held writes. Removals then wait alone, unless a write is held already.
@@ -70,7 +70,7 @@ type mirror struct {
 	invalid  map[int]map[string]string // by index in List and by field, why that field was left out
 
 	// These are only for writes that come from a plan.
-	calendar   wedding.Changes          // the product's start and time zone, which place items while the wedding has no date
+	calendar   facts.Changes            // the product's start and time zone, which place items while the wedding has no date
 	dateWaits  bool                     // the wedding does not take that start yet, so it places items too
 	unassigned map[string]bool          // the items whose participants were refused before
 	placed     map[string]string        // the result of placeOf for each item whose start was written

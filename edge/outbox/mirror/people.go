@@ -6,13 +6,15 @@ import (
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // writeContact creates, changes or removes a supplier's contact.
 func (m *mirror) writeContact(ctx context.Context, n *netChange) (err error) {
-	owner := map[string]string{wedding.SupplierVar: n.id}
+	owner := map[string]string{facts.SupplierVar: n.id}
 	id, contacts := registry.ContactID(owner), m.Contacts
 	if n.removed {
 		return unless(problem.ContactUnknown, m.DeleteContact(ctx, id))
@@ -98,9 +100,9 @@ func (m *mirror) storeParticipant(ctx context.Context, w *wedding.Wedding, n *ne
 	if err != nil {
 		return err
 	}
-	owner := wedding.Owner(p.Owner)
+	owner := facts.Owner(p.Owner)
 	if len(owner) == 0 {
-		owner = wedding.Owner{wedding.SupplierVar: n.id}
+		owner = facts.Owner{facts.SupplierVar: n.id}
 	}
 	present := w.ParticipantOf(owner)
 	kept := present != nil && present.Notify != nil && *present.Notify
@@ -115,9 +117,9 @@ func (m *mirror) storeParticipant(ctx context.Context, w *wedding.Wedding, n *ne
 }
 
 // dismissQuietly removes the participants that match, without a message.
-func (m *mirror) dismissQuietly(ctx context.Context, match func(*wedding.Wedding, *wedding.Participant) bool) error {
+func (m *mirror) dismissQuietly(ctx context.Context, match func(*wedding.Wedding, *team.Participant) bool) error {
 	w, _, err := m.ReadWedding(ctx, m.Wedding)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil
 	} else if err != nil {
 		return err

@@ -4,8 +4,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
 
 // plan derives the writes that bring wedsync into line with a subject's rows. It does no I/O.
@@ -52,7 +53,7 @@ func (p *plan) derive() {
 		}
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(p.held), rowKey.compare) {
-		if key != (rowKey{kindItem, wedding.Ceremony}) && p.lacks(key) && p.wasInTables(key) {
+		if key != (rowKey{kindItem, facts.Ceremony}) && p.lacks(key) && p.wasInTables(key) {
 			p.remove(key)
 		}
 	}
@@ -178,7 +179,7 @@ func (p *plan) judge(key rowKey, name, sum string) string {
 
 // predatesBaseline reports whether wedsync may have got a row before it was first read, so that the planner may have edited it.
 func (p *plan) predatesBaseline(key rowKey) bool {
-	if key.kind == kindItem && !p.held[key] && p.wedding.Facts[wedding.ItemPrefix+key.id] == nil {
+	if key.kind == kindItem && !p.held[key] && p.wedding.Facts[facts.ItemPrefix+key.id] == nil {
 		return false
 	}
 	return !p.base.Kinds[key.kind] && p.exists()
@@ -192,14 +193,14 @@ func (p *plan) deriveFacts() (moves bool) {
 	}
 	changed, state := p.changes(weddingRow), p.state(weddingRow)
 	if ignoresDate(p.wedding, row) {
-		for _, name := range []string{wedding.FactStart, wedding.FactEnd} {
-			if row[name] != nil && (row.text(wedding.FactStatus) == wedding.Postponed || state[name].is(assumed)) {
+		for _, name := range []string{facts.Start, facts.End} {
+			if row[name] != nil && (row.text(facts.Status) == facts.Postponed || state[name].is(assumed)) {
 				state[name] = state[name].as(owed) // until the next status
 			}
 			delete(changed, name)
 		}
 	}
-	if changed[wedding.FactStart] != nil || changed[wedding.FactPlace] != nil {
+	if changed[facts.Start] != nil || changed[facts.Place] != nil {
 		p.restate(changed)
 	}
 	for _, part := range [][2]string{{setAgency, agencyField}, {setCouple, coupleAddressesField}} {
@@ -209,7 +210,7 @@ func (p *plan) deriveFacts() (moves bool) {
 		}
 	}
 	p.set(setWedding, weddingRow, changed)
-	return row.text(wedding.FactStart) != "" && (changed[wedding.FactStart] != nil || changed[wedding.FactTimeZone] != nil)
+	return row.text(facts.Start) != "" && (changed[facts.Start] != nil || changed[facts.TimeZone] != nil)
 }
 
 // restate adds the facts on which both sides agree, and which would otherwise move with the start or go with the place.
@@ -218,7 +219,7 @@ func (p *plan) restate(changed Fields) {
 	for name, value := range row {
 		f, _ := fact.Named(name)
 		goesWithPlace := f.Within != "" && changed[f.Within] != nil
-		goesWithStart := f.Type == fact.Time && changed[wedding.FactStart] != nil
+		goesWithStart := f.Type == fact.Time && changed[facts.Start] != nil
 		if !goesWithPlace && !goesWithStart {
 			continue
 		}
@@ -247,7 +248,7 @@ func (p *plan) completeItem(key rowKey, changed Fields, moves bool) {
 	// An item is stored relative to its wedding's day, so its instant is converted again, unless the planner has moved the item.
 	if row.text(startField) != "" && row.text("time") == "" && row.text("after") == "" {
 		here := p.sum(placeOf(item))
-		var wanted wedding.Item
+		var wanted runsheet.Item
 		if state[placement] == "" && (p.wedding.FixAt(&wanted, row.text(startField)) != nil || placeOf(wanted) == placeOf(item)) {
 			state[placement] = fieldState(here)
 		}

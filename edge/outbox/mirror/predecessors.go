@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // predecessors returns the removed suppliers who share an address with a newcomer, as when a supplier's key has changed.
@@ -20,14 +20,14 @@ func (m *mirror) predecessors(ctx context.Context, newcomers []string) (supplier
 	var arriving []string
 	for _, p := range w.Active() {
 		if slices.Contains(newcomers, p.ID) {
-			arriving = append(arriving, addressesOf(m.Contacts.Of(actors.ContactEditor{}, p.Owner))...)
+			arriving = append(arriving, addressesOf(m.Contacts.Of(contacts.Editor{}, p.Owner))...)
 		}
 	}
 	isArriving := func(address string) bool { return slices.Contains(arriving, address) }
 	for _, p := range w.Participants {
 		hasLeft := w.ParticipantOf(p.Owner) == nil
-		if hasLeft && slices.ContainsFunc(addressesOf(m.Contacts.Of(actors.ContactEditor{}, p.Owner)), isArriving) {
-			suppliers = append(suppliers, p.Owner[wedding.SupplierVar])
+		if hasLeft && slices.ContainsFunc(addressesOf(m.Contacts.Of(contacts.Editor{}, p.Owner)), isArriving) {
+			suppliers = append(suppliers, p.Owner[facts.SupplierVar])
 		}
 	}
 	return suppliers, nil

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // showProblems gives the wedding one problem with all reasons, or takes it away. One that the planner has dismissed returns only if it changes.
@@ -41,7 +41,7 @@ func (s *subject) setProblem(ctx context.Context, detail string) error {
 	if !s.held[weddingRow] {
 		return nil
 	}
-	if err := s.env.Weddings.SetOutboxProblem(ctx, s.id, detail); !errors.Is(err, wedding.ErrNotFound) {
+	if err := s.env.Weddings.SetOutboxProblem(ctx, s.id, detail); !errors.Is(err, facts.ErrNotFound) {
 		return err
 	}
 	return nil

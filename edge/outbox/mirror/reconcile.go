@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // reconciliation carries out writes of which some are marks.
@@ -183,11 +183,11 @@ func (r *reconciliation) mirror() *mirror {
 		writes.Interrupted = new(uint64(math.MaxUint64))
 	}
 	m := newMirror(r.env, writes)
-	m.unassigned, m.calendar = r.unassigned, wedding.Changes{}
+	m.unassigned, m.calendar = r.unassigned, facts.Changes{}
 	m.toldBefore = func(person string) bool { return r.next.Told[r.sum(person)] }
-	m.dateWaits = ignoresDate(r.wedding, r.rows[weddingRow]) && r.next.Rows[r.sum(weddingRow.String())][wedding.FactStart].is(owed)
-	if start := r.rows[weddingRow][wedding.FactStart]; start != nil {
-		m.calendar[wedding.FactStart] = start
+	m.dateWaits = ignoresDate(r.wedding, r.rows[weddingRow]) && r.next.Rows[r.sum(weddingRow.String())][facts.Start].is(owed)
+	if start := r.rows[weddingRow][facts.Start]; start != nil {
+		m.calendar[facts.Start] = start
 	}
 	return m
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -62,7 +62,7 @@ func (m *mirror) invalidField(err error) string {
 // who may be notified. n may be nil.
 func (m *mirror) refuseField(n *netChange, err error) bool {
 	field := m.invalidField(err)
-	if n == nil || !n.has(field) || slices.Contains([]string{wedding.FactStatus, "owner", "notify"}, field) {
+	if n == nil || !n.has(field) || slices.Contains([]string{facts.Status, "owner", "notify"}, field) {
 		return false
 	}
 	m.replaceField(n, field, nil, m.refusalOf(err))

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // OutboxRemoval is a part of a write that sends people away, or loses something that the product cannot bring back.
@@ -56,9 +56,9 @@ func (r OutboxRemoval) write() Write {
 	case r.Action == actionRemove:
 		return Write{Operation: "remove_" + r.Kind, ID: r.ID}
 	case r.Action == actionCancel:
-		w.Fields[r.Field] = encode(wedding.Cancelled)
-	case r.Field == wedding.FactStatus:
-		w.Fields[r.Field] = encode(wedding.Postponed)
+		w.Fields[r.Field] = encode(facts.Cancelled)
+	case r.Field == facts.Status:
+		w.Fields[r.Field] = encode(facts.Postponed)
 	case r.Field == coupleAddressesField:
 		w.Operation = setCouple
 	}
@@ -69,7 +69,7 @@ func (r OutboxRemoval) write() Write {
 func (r OutboxRemoval) strip(fields Fields) Fields {
 	fields = maps.Clone(fields)
 	delete(fields, r.Field)
-	for _, name := range []string{wedding.FactStart, wedding.FactEnd} {
+	for _, name := range []string{facts.Start, facts.End} {
 		if r.Action != actionClear && fields.text(name) == "" {
 			delete(fields, name)
 		}
@@ -94,14 +94,14 @@ func (w Write) Removals() (all []OutboxRemoval) {
 	case removeWedding, removeParticipant, removeItem, removeContact:
 		add(actionRemove, "")
 	case setWedding:
-		switch fields.text(wedding.FactStatus) {
-		case wedding.Cancelled:
-			add(actionCancel, wedding.FactStatus)
-		case wedding.Postponed:
-			add(actionPostpone, wedding.FactStatus)
+		switch fields.text(facts.Status) {
+		case facts.Cancelled:
+			add(actionCancel, facts.Status)
+		case facts.Postponed:
+			add(actionPostpone, facts.Status)
 		}
-		addEmpty(actionPostpone, wedding.FactStart)
-		addEmpty(actionClear, wedding.FactPlace)
+		addEmpty(actionPostpone, facts.Start)
+		addEmpty(actionClear, facts.Place)
 	case setCouple:
 		addEmpty(actionClear, coupleAddressesField)
 	case setItem:
@@ -125,14 +125,14 @@ func (s *subject) loses(r OutboxRemoval) bool {
 	case r.Action == actionRemove:
 		return true
 	case r.Action == actionCancel:
-		return s.wedding.Status() != wedding.Cancelled
+		return s.wedding.Status() != facts.Cancelled
 	case r.Action == actionPostpone:
-		return s.wedding.Status() != wedding.Cancelled && !s.wedding.Start().IsZero()
+		return s.wedding.Status() != facts.Cancelled && !s.wedding.Start().IsZero()
 	case r.Kind == kindItem:
 		item, _ := s.wedding.Item(r.ID)
 		return len(item.Participants) > 0
 	case r.Field == "email", r.Field == "mobile":
-		return slices.ContainsFunc(s.contact(r.ID).Addresses, func(a actors.ContactAddress) bool {
+		return slices.ContainsFunc(s.contact(r.ID).Addresses, func(a contacts.ContactAddress) bool {
 			return a.Managed && !a.Verified && strings.Contains(a.Address, "@") == (r.Field == "email")
 		})
 	}

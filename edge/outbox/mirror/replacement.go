@@ -4,8 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // replacesItems reports whether a mirror's writes remove items and add at least as many valid ones, as a form does that saves a run sheet
@@ -40,7 +42,7 @@ func (s *subject) withNewcomers(m *mirror) *wedding.Wedding {
 	w.Participants = slices.Clone(w.Participants)
 	for _, n := range m.combine(setParticipant, removeParticipant) {
 		if !n.removed && w.ParticipantByID(n.id) == nil {
-			newcomer := &wedding.Participant{ID: n.id, Role: n.given(true).text("role"), Owner: wedding.Owner{wedding.SupplierVar: n.id}}
+			newcomer := &team.Participant{ID: n.id, Role: n.given(true).text("role"), Owner: facts.Owner{facts.SupplierVar: n.id}}
 			w.Participants = append(w.Participants, newcomer)
 		}
 	}
@@ -57,6 +59,6 @@ func (r rehearsal) WeddingOrNew(context.Context, string) (*wedding.Wedding, erro
 	return r.wedding, nil
 }
 
-func (r rehearsal) Edit(_ context.Context, _ string, fill func(*wedding.Wedding, *actors.WeddingEdit) error) error {
-	return fill(r.wedding, new(actors.WeddingEdit))
+func (r rehearsal) Edit(_ context.Context, _ string, fill func(*wedding.Wedding, *weddings.Edit) error) error {
+	return fill(r.wedding, new(weddings.Edit))
 }

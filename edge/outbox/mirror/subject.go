@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // subject has the three versions of a wedding or a contact: the product's, the one that was last read, and wedsync's.
@@ -48,7 +49,7 @@ func openSubject(ctx context.Context, env Env, name string, t *tables, marks *mi
 		}
 	}
 	for _, row := range s.rows {
-		row.localize(cmp.Or(s.rows[weddingRow].text(wedding.FactTimeZone), s.wedding.Facts[wedding.FactTimeZone].Current().Value))
+		row.localize(cmp.Or(s.rows[weddingRow].text(facts.TimeZone), s.wedding.Facts[facts.TimeZone].Current().Value))
 	}
 	return s, nil
 }
@@ -59,7 +60,7 @@ func (s *subject) resolve(ctx context.Context, key string, marks *mirror) (strin
 	if s.base.Explicit {
 		return explicit, nil
 	}
-	couple := s.rows[weddingRow].text(wedding.FactCouple)
+	couple := s.rows[weddingRow].text(facts.Couple)
 	switch {
 	case s.base.Existed:
 		couple = "" // either side may have renamed them
@@ -87,10 +88,10 @@ func (s *subject) contradicts(w *wedding.Wedding, marks *mirror) bool {
 	}
 	row, written := s.rows[weddingRow], marks.combineOne(setWedding)
 	isNew := written != nil && len(written.unchanged) == 0 && len(written.fields) > 1
-	if !isNew || row.text(wedding.FactCouple) != "" && w.Entry().Couple != "" {
+	if !isNew || row.text(facts.Couple) != "" && w.Entry().Couple != "" {
 		return false
 	}
-	start, invalid := event.ReadMoment(row.text(wedding.FactStart))
+	start, invalid := event.ReadMoment(row.text(facts.Start))
 	return invalid == nil && !start.IsZero() && !w.Start().IsZero() && start.Sub(w.Start().Time).Abs() > 24*time.Hour
 }
 
@@ -104,7 +105,7 @@ func (s *subject) refresh(ctx context.Context) error {
 		return nil
 	}
 	w, _, err := s.env.ReadWedding(ctx, s.id)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil
 	} else if err != nil {
 		return err
@@ -140,12 +141,12 @@ func (s *subject) vanished() bool {
 // lacks reports whether the product is known not to have a row.
 func (s *subject) lacks(key rowKey) bool { return s.complete[key.kind] && s.rows[key] == nil }
 
-func (s *subject) contact(supplier string) actors.Contact {
-	return s.env.Contacts.Of(actors.ContactEditor{}, wedding.Owner{wedding.SupplierVar: supplier})
+func (s *subject) contact(supplier string) contacts.Contact {
+	return s.env.Contacts.Of(contacts.Editor{}, facts.Owner{facts.SupplierVar: supplier})
 }
 
 func (s *subject) lostContact(supplier string) bool {
-	return s.contact(supplier).ID == "" && s.env.Contacts.EverStored(wedding.Owner{wedding.SupplierVar: supplier})
+	return s.contact(supplier).ID == "" && s.env.Contacts.EverStored(facts.Owner{facts.SupplierVar: supplier})
 }
 
 // sum returns a checksum that differs between subjects.
@@ -165,12 +166,12 @@ func (s *subject) current(key rowKey) Fields {
 			fields[name] = f.Value
 		}
 		status := view.Status
-		if w.Start().IsZero() && status != wedding.Cancelled && s.rows[key].text(wedding.FactStatus) == wedding.Postponed {
-			status = wedding.Postponed
+		if w.Start().IsZero() && status != facts.Cancelled && s.rows[key].text(facts.Status) == facts.Postponed {
+			status = facts.Postponed
 		}
 		copyFrom(map[string]any{
-			wedding.FactStart: view.Start, wedding.FactEnd: view.End, wedding.FactStatus: status, agencyField: w.Agency,
-			coupleAddressesField: addressesOf(s.env.Contacts.OfCouple(actors.ContactEditor{}, w)),
+			facts.Start: view.Start, facts.End: view.End, facts.Status: status, agencyField: w.Agency,
+			coupleAddressesField: addressesOf(s.env.Contacts.OfCouple(contacts.Editor{}, w)),
 		})
 	case kindItem:
 		for _, item := range w.RunSheet(nil).Items {
@@ -180,7 +181,7 @@ func (s *subject) current(key rowKey) Fields {
 		}
 	case kindParticipant:
 		p := w.ParticipantByID(key.id)
-		c := s.env.Contacts.Of(actors.ContactEditor{}, p.Owner)
+		c := s.env.Contacts.Of(contacts.Editor{}, p.Owner)
 		copyFrom(p)
 		copyFrom(map[string]any{"role": p.OwnRole(), "prefers": c.Prefers, "email": addressesOf(c), "mobile": addressesOf(c)})
 	case kindContact:
@@ -191,7 +192,7 @@ func (s *subject) current(key rowKey) Fields {
 	return fields
 }
 
-func addressesOf(c actors.Contact) (all []string) {
+func addressesOf(c contacts.Contact) (all []string) {
 	for _, a := range c.Addresses {
 		all = append(all, a.Address)
 	}

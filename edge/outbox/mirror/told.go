@@ -6,12 +6,14 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // A load introduces nobody who has heard nothing, and corrects everybody who has been told something. The wedding itself sends them the
 // facts that they lack; this file covers their removal and their return.
 
-func personAt(w *wedding.Wedding, r *wedding.Recipient) string {
+func personAt(w *wedding.Wedding, r *tracking.Recipient) string {
 	if p := w.ParticipantOf(r.Owner); p != nil {
 		return p.PersonKey()
 	}
@@ -19,20 +21,20 @@ func personAt(w *wedding.Wedding, r *wedding.Recipient) string {
 }
 
 // hasMessage reports whether a message has been sent to a person's address, or is about to be.
-func hasMessage(r *wedding.Recipient) bool {
+func hasMessage(r *tracking.Recipient) bool {
 	if !r.Personal {
 		return false
 	}
 	return !r.DeliveredAt.IsZero() || len(r.Pending)+len(r.Failures) > 0 || r.Farewell != nil
 }
 
-func wasTold(w *wedding.Wedding, p *wedding.Participant) bool {
-	return slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return hasMessage(r) && personAt(w, r) == p.PersonKey() })
+func wasTold(w *wedding.Wedding, p *team.Participant) bool {
+	return slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return hasMessage(r) && personAt(w, r) == p.PersonKey() })
 }
 
 // leavesQuietly reports whether a participant is removed without a message. After a restore of the log, a load repeats the removals of the
 // missing period, which have been sent already.
-func (m *mirror) leavesQuietly(w *wedding.Wedding, p *wedding.Participant) bool {
+func (m *mirror) leavesQuietly(w *wedding.Wedding, p *team.Participant) bool {
 	return m.Quiet && (w.Recovery.Gap != nil || !wasTold(w, p))
 }
 

@@ -8,9 +8,11 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -53,7 +55,7 @@ func (m *mirror) changeWedding(ctx context.Context) error {
 		end()
 		m.AwaitMessages(ctx, supplier)
 	}
-	if err := m.welcome(ctx, arrived.notify); !errors.Is(err, wedding.ErrNotFound) {
+	if err := m.welcome(ctx, arrived.notify); !errors.Is(err, facts.ErrNotFound) {
 		return err
 	}
 	return nil
@@ -122,7 +124,7 @@ func (m *mirror) moveTo(ctx context.Context, w *wedding.Wedding, agency string) 
 	if m.invalidField(err) != agencyField || w.Agency == "" || event.AgencyOfID(w.ID) != "" {
 		return err
 	}
-	isAgencysOwn := func(_ *wedding.Wedding, p *wedding.Participant) bool { return event.AgencyOf(p.Owner) == w.Agency }
+	isAgencysOwn := func(_ *wedding.Wedding, p *team.Participant) bool { return event.AgencyOf(p.Owner) == w.Agency }
 	if err := m.dismissQuietly(ctx, isAgencysOwn); err != nil {
 		return err
 	}
@@ -199,14 +201,14 @@ func (m *mirror) invalidRows(p *problem.Problem, facts *netChange, items []*netC
 	return writes
 }
 
-func (m *mirror) patch(ctx context.Context, facts *netChange, items []*netChange, joining []string) error {
-	return m.Edit(ctx, m.Wedding, func(w *wedding.Wedding, e *actors.WeddingEdit) error {
-		given, err := m.factChanges(w, facts)
+func (m *mirror) patch(ctx context.Context, change *netChange, items []*netChange, joining []string) error {
+	return m.Edit(ctx, m.Wedding, func(w *wedding.Wedding, e *weddings.Edit) error {
+		given, err := m.factChanges(w, change)
 		if err != nil {
 			return err
 		}
 		maps.DeleteFunc(given, func(name string, _ json.RawMessage) bool { return m.statedSinceHold(w, name) })
-		items := slices.DeleteFunc(slices.Clone(items), func(n *netChange) bool { return m.statedSinceHold(w, wedding.ItemPrefix+n.id) })
+		items := slices.DeleteFunc(slices.Clone(items), func(n *netChange) bool { return m.statedSinceHold(w, facts.ItemPrefix+n.id) })
 		moved := w.Moved(given)
 		if e.Changes, err = m.ItemChanges(moved, m.givenItems(w, moved, items)); err != nil {
 			return err
@@ -229,12 +231,12 @@ func (m *mirror) overtaken(w *wedding.Wedding, name string) bool {
 }
 
 // factChanges returns the checked and sanitized facts of a write, which may be nil.
-func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (wedding.Changes, error) {
-	changes := wedding.Changes{}
+func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (facts.Changes, error) {
+	changes := facts.Changes{}
 	if n == nil {
 		return changes, nil
 	}
-	undescribed := w.Facts[wedding.FactCouple] == nil && w.Start().IsZero()
+	undescribed := w.Facts[facts.Couple] == nil && w.Start().IsZero()
 	for name, value := range n.given(undescribed) {
 		stated := w.Facts[name] != nil
 		repeats := stated && n.fields[name] == nil
@@ -248,8 +250,8 @@ func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (wedding.Changes,
 		}
 	}
 	if ignoresDate(w, n.given(true)) {
-		delete(changes, wedding.FactStart)
-		delete(changes, wedding.FactEnd)
+		delete(changes, facts.Start)
+		delete(changes, facts.End)
 	}
 	if len(changes) == 0 {
 		return changes, nil
@@ -258,7 +260,7 @@ func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (wedding.Changes,
 }
 
 // ignoresDate reports whether the status among the product's facts keeps their start and end from counting. A date would end that status.
-func ignoresDate(w *wedding.Wedding, facts Fields) bool {
-	status := facts.text(wedding.FactStatus)
-	return status == wedding.Postponed || status == wedding.Cancelled && w.Status() == wedding.Cancelled
+func ignoresDate(w *wedding.Wedding, fields Fields) bool {
+	status := fields.text(facts.Status)
+	return status == facts.Postponed || status == facts.Cancelled && w.Status() == facts.Cancelled
 }

@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // times is what a supplier must know. The ceremony is zero if it does not concern her.
@@ -15,7 +18,7 @@ type times struct {
 	offset   int
 }
 
-func (p *supplier) id() string { return p.owner[wedding.SupplierVar] }
+func (p *supplier) id() string { return p.owner[facts.SupplierVar] }
 
 func (s *story) timesOf(p *supplier) times {
 	if p.item.After == "" {
@@ -26,10 +29,10 @@ func (s *story) timesOf(p *supplier) times {
 
 // book announces the wedding with its suppliers and their items.
 func (s *story) book(start time.Time) {
-	ceremony := &wedding.Item{Title: "Ceremony"}
-	items := map[string]*wedding.Item{wedding.Ceremony: ceremony}
+	ceremony := &runsheet.Item{Title: "Ceremony"}
+	items := map[string]*runsheet.Item{facts.Ceremony: ceremony}
 	for _, p := range s.suppliers {
-		if invalid := s.w.SetParticipant(wedding.Participant{ID: p.id(), Owner: p.owner}, s.now); invalid != nil {
+		if invalid := s.w.SetParticipant(team.Participant{ID: p.id(), Owner: p.owner}, s.now); invalid != nil {
 			panic(invalid)
 		}
 		if items[p.id()] = &p.item; p.item.After != "" {
@@ -37,13 +40,13 @@ func (s *story) book(start time.Time) {
 		}
 	}
 	changes := must(s.w.EditItems(items, nil))
-	s.start, changes[wedding.FactStart] = start, must(json.Marshal(start))
+	s.start, changes[facts.Start] = start, must(json.Marshal(start))
 	s.publish(changes)
 }
 
 func (s *story) moveCeremony(start time.Time) {
 	s.start = start
-	s.publish(wedding.Changes{wedding.FactStart: must(json.Marshal(start))})
+	s.publish(facts.Changes{facts.Start: must(json.Marshal(start))})
 }
 
 // moveItem moves a supplier's item by half an hour, or back.
@@ -53,14 +56,14 @@ func (s *story) moveItem(p *supplier) {
 	} else {
 		p.item.Offset = map[int]int{-60: -90, -90: -60}[p.item.Offset]
 	}
-	s.publish(must(s.w.EditItems(map[string]*wedding.Item{p.id(): &p.item}, nil)))
+	s.publish(must(s.w.EditItems(map[string]*runsheet.Item{p.id(): &p.item}, nil)))
 }
 
 // publish applies changes, and mails them to the suppliers whom the wedding considers affected.
-func (s *story) publish(changes wedding.Changes) {
+func (s *story) publish(changes facts.Changes) {
 	for _, a := range must(s.w.Announce(changes)) {
 		s.seq++
-		st := &wedding.Statement{IDs: []string{s.w.ID}, Source: "api"}
+		st := &facts.Statement{IDs: []string{s.w.ID}, Source: "api"}
 		intent := &event.Intent{Wedding: s.w.ID, Repeats: a.Repeats, Items: a.Items, Derived: a.Derived}
 		st.Read(&event.Event{Type: a.Type, Seq: s.seq, AcceptedAt: s.now, Payload: a.Payload, Intent: intent}, nil)
 		s.w.Merge(s.now, st)
@@ -71,7 +74,7 @@ func (s *story) publish(changes wedding.Changes) {
 	s.wake()
 }
 
-func (s *story) route(p *supplier, st *wedding.Statement) {
+func (s *story) route(p *supplier, st *facts.Statement) {
 	if now := s.timesOf(p); now != p.current {
 		p.current, p.changed, p.told = now, s.now, times{}
 		if s.w.Decline(p.owner.String()) == event.DeclinedThisDate {
@@ -82,7 +85,7 @@ func (s *story) route(p *supplier, st *wedding.Statement) {
 		return
 	}
 	to := p.methods[0].Address
-	if verdict := s.w.Route(s, []wedding.Address{to}, p.owner, st, s.now); verdict.Skip == "" {
+	if verdict := s.w.Route(s, []tracking.Address{to}, p.owner, st, s.now); verdict.Skip == "" {
 		s.send(p, to, verdict.Content)
 	}
 }

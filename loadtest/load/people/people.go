@@ -10,7 +10,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 )
 
 // These figures are assumptions, not measurements. docs/measure/load.md lists the main ones.
@@ -75,7 +75,7 @@ type Result struct {
 
 // Simulate plays a season. With the same seed, it has the same people and the same changes, whatever the reminders are.
 // It fails only if ctx is done.
-func Simulate(ctx context.Context, weddings int, seed uint64, reminders wedding.Reminders) (Result, error) {
+func Simulate(ctx context.Context, weddings int, seed uint64, reminders messaging.Reminders) (Result, error) {
 	var result Result
 	for i := 0; i < weddings && ctx.Err() == nil; i++ {
 		newStory(rand.New(rand.NewPCG(seed, uint64(i))), reminders.WithDefaults(), &result).play()

@@ -7,20 +7,27 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	_ "github.com/wedsync/wedsync/actors/adapter" // registers the vendors
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // supplier is a simulated person.
 type supplier struct {
 	habit
 	rng     *rand.Rand
-	owner   wedding.Owner
-	methods []wedding.Method // mail first; changes go only there
+	owner   facts.Owner
+	methods []tracking.Method // mail first; changes go only there
 	bounces bool
 
-	item    wedding.Item // her own
+	item    runsheet.Item // her own
 	current times
 	changed time.Time // when current last changed
 
@@ -34,7 +41,7 @@ type supplier struct {
 // story is the life of one wedding. It takes the place of the wedding's actor, the dispatcher and the vendors.
 type story struct {
 	w         *wedding.Wedding
-	policy    wedding.Reminders
+	policy    messaging.Reminders
 	suppliers []*supplier
 	result    *Result
 
@@ -50,12 +57,12 @@ type step struct {
 	do func()
 }
 
-func newStory(rng *rand.Rand, policy wedding.Reminders, result *Result) *story {
+func newStory(rng *rand.Rand, policy messaging.Reminders, result *Result) *story {
 	s := &story{w: &wedding.Wedding{V: event.Version, ID: "c1"}, policy: policy, result: result}
 	for i := range suppliersPerWedding {
 		p := &supplier{
 			habit: drawHabit(rng), rng: rand.New(rand.NewPCG(rng.Uint64(), 0)),
-			owner: wedding.Owner{wedding.SupplierVar: strconv.Itoa(i)}, bounces: rng.Float64() < bouncingShare,
+			owner: facts.Owner{facts.SupplierVar: strconv.Itoa(i)}, bounces: rng.Float64() < bouncingShare,
 		}
 		kinds := []string{"email"}
 		if rng.Float64() < unmappedShare {
@@ -64,10 +71,10 @@ func newStory(rng *rand.Rand, policy wedding.Reminders, result *Result) *story {
 			kinds = append(kinds, "sms")
 		}
 		for _, kind := range kinds {
-			to := wedding.Address{Integration: kind + strconv.Itoa(i)}
-			p.methods = append(p.methods, wedding.Method{Address: to, Kind: kind, AddressKind: adapter.ReachByKind(kind).Address})
+			to := tracking.Address{Integration: kind + strconv.Itoa(i)}
+			p.methods = append(p.methods, tracking.Method{Address: to, Kind: kind, AddressKind: contract.ReachByKind(kind).Address})
 		}
-		p.item = wedding.Item{Title: "Set-up", After: wedding.Ceremony, Offset: -60, Participants: []string{p.id()}}
+		p.item = runsheet.Item{Title: "Set-up", After: facts.Ceremony, Offset: -60, Participants: []string{p.id()}}
 		if i >= atCeremony {
 			p.item.After, p.item.Offset, p.item.Time = "", 0, "09:00"
 		}
@@ -153,24 +160,24 @@ func (s *story) countEve() {
 }
 
 // send delivers a message a second later. A mail that bounces makes its address unreachable.
-func (s *story) send(p *supplier, to wedding.Address, c event.Content) {
+func (s *story) send(p *supplier, to tracking.Address, c event.Content) {
 	r, told := s.w.Recipient(to), s.timesOf(p)
 	r.Owner, r.Personal = p.owner, true
 	r.Expect(c)
 	s.at(s.now.Add(time.Second), func() {
-		report := wedding.Report{Step: wedding.StepBegin, To: []wedding.Address{to}, Content: c}
+		report := messaging.Report{Step: messaging.StepBegin, To: []tracking.Address{to}, Content: c}
 		if s.w.Report(&report, s.now).Superseded {
 			return
 		}
 		if mail := &p.methods[0]; p.bounces && to == mail.Address {
-			report.Step, report.Outcome, report.Reason = wedding.StepFailed, event.Dead, "bounced"
+			report.Step, report.Outcome, report.Reason = messaging.StepFailed, event.Dead, "bounced"
 			mail.Unreachable = report.Reason
 			s.w.Report(&report, s.now)
 			s.w.Undelivered(p.owner.String(), to)
 			s.wake()
 			return
 		}
-		report.Step = wedding.StepDelivered
+		report.Step = messaging.StepDelivered
 		s.w.Report(&report, s.now)
 		if sent := s.now; p.rng.Float64() < p.reads {
 			s.at(sent.Add(time.Duration(float64(p.delay)*math.Exp(p.rng.NormFloat64()))), func() { s.read(p, told, sent) })
@@ -189,7 +196,7 @@ func (s *story) read(p *supplier, told times, sent time.Time) {
 	if p.knows = s.timesOf(p); p.answered == s.timesOf(p) && s.w.Question(p.owner.String(), s.now).Answer != nil {
 		return
 	}
-	answer := wedding.Answer{Declined: p.rng.Float64() < declineShare, Withdraws: true, Via: "link", At: s.now}
+	answer := answers.Answer{Declined: p.rng.Float64() < declineShare, Withdraws: true, Via: "link", At: s.now}
 	if s.w.Answer(p.owner.String(), s.w.Version, answer) == nil {
 		p.answered = s.timesOf(p)
 	}
@@ -208,10 +215,10 @@ func (s *story) wake() {
 	s.due = due
 	for _, n := range s.w.Notices {
 		switch p := s.supplier(n.Person); n.Kind {
-		case wedding.NoticeReminder:
+		case messaging.NoticeReminder:
 			s.result.Reminders++
 			s.send(p, n.To, s.w.Message(n, s.now).Content)
-		case wedding.NoticeCall:
+		case messaging.NoticeCall:
 			s.result.Calls++
 			p.told = s.timesOf(p)
 		}
@@ -224,9 +231,9 @@ func (s *story) supplier(key string) *supplier {
 }
 
 // Methods implements wedding.Directory.
-func (s *story) Methods(_ *wedding.Wedding, p *wedding.Participant) []wedding.Method {
+func (s *story) Methods(_ *wedding.Wedding, p *team.Participant) []tracking.Method {
 	return s.supplier(p.PersonKey()).methods
 }
 
 // Describe implements wedding.Directory. Every recipient of a story is a participant, so none needs a description.
-func (s *story) Describe(wedding.Address) (wedding.Method, bool) { return wedding.Method{}, false }
+func (s *story) Describe(tracking.Address) (tracking.Method, bool) { return tracking.Method{}, false }

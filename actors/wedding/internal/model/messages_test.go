@@ -107,7 +107,7 @@ func (m *model) read(msg *message, l *messaging.MessageContent) {
 		return
 	}
 	l.By = uint64(msg.number) << 32
-	msg.said, msg.removal = &l.Said, l.Removal
+	msg.said, msg.removal = &l.SentValues, l.Removal
 	msg.onlyCalendar = l.Summary.Occasion == event.CalendarOnly
 	msg.says, msg.shows, msg.version = nothing, summarized(l.Summary), l.Summary.Version
 	for _, f := range l.Facts {

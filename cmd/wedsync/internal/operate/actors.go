@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -57,14 +57,14 @@ Examples:
 // Run runs the command.
 func (c ActorsCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	params := &api.ActorsParams{Node: c.Node, Shard: c.Shard, Kind: c.Kind, ID: c.ID, Limit: explicit(c.Limit)}
-	return cli.Render(p, node.Response(node.Raw.Actors(ctx, params)), func(found actors.ActorList) (err error) {
+	return cli.Render(p, node.Response(node.Raw.Actors(ctx, params)), func(found observer.ActorList) (err error) {
 		switch {
 		case found.Total == 0 && c.Kind == "job":
 			p.Say("No jobs found.")
 		case found.Total == 0 && len(found.PanickedJobs) == 0:
 			p.Say("No actors found. Idle channels, weddings and integrations have no actor, and neither do edge nodes.")
 		case c.Totals:
-			err = cli.List(p, found.Totals, []string{"node", "kind", "actors", "unhealthy", "mailbox", "restarts"}, func(t actors.ActorTotal) []string {
+			err = cli.List(p, found.Totals, []string{"node", "kind", "actors", "unhealthy", "mailbox", "restarts"}, func(t observer.ActorTotal) []string {
 				return []string{t.Node, t.Kind, strconv.Itoa(t.Actors), strconv.Itoa(t.Unhealthy), strconv.Itoa(t.Mailbox), cli.Count(t.Restarts)}
 			})
 		default:
@@ -80,9 +80,9 @@ func (c ActorsCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) err
 	})
 }
 
-func printActors(p cli.Printer, found *actors.ActorList) error {
+func printActors(p cli.Printer, found *observer.ActorList) error {
 	head := []string{"node", "shard", "kind", "id", "state", "mailbox", "breaker", "backoff", "restarts", "last panic"}
-	err := cli.List(p, slices.Concat(found.PanickedJobs, found.Items), head, func(a actors.ActorStatus) []string {
+	err := cli.List(p, slices.Concat(found.PanickedJobs, found.Items), head, func(a observer.ActorStatus) []string {
 		state, backoff, lastPanic := a.State, "", ""
 		if state == "stuck" {
 			state += " for " + time.Duration(a.BusyFor).Round(time.Second).String()

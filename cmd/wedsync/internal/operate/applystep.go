@@ -15,6 +15,7 @@ import (
 	"github.com/wI2L/jsondiff"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
@@ -100,10 +101,10 @@ func plainIntegration(in event.Integration, pause bool) event.Integration {
 }
 
 // vendorOf returns a vendor's description, or the zero value if there is no such vendor.
-func vendorOf(id string) adapter.Description {
+func vendorOf(id string) contract.Description {
 	a, err := adapter.Lookup(id)
 	if err != nil {
-		return adapter.Description{}
+		return contract.Description{}
 	}
 	return a.Describe()
 }

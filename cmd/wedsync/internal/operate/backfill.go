@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 )
 
@@ -35,7 +35,7 @@ would overwrite a newer update sent since the run started.
 type backfillPart struct {
 	Since time.Time `json:"since"`
 	Until time.Time `json:"until"`
-	actors.BackfillPart
+	resend.BackfillPart
 }
 
 // backfillSum holds the totals of a run.
@@ -47,13 +47,13 @@ type backfillSum struct {
 	Sent       int                    `json:"sent"` // deliveries
 	Superseded int                    `json:"superseded"`
 	Dead       int                    `json:"dead"`
-	Events     []actors.BackfillCount `json:"events"`
+	Events     []resend.BackfillCount `json:"events"`
 }
 
 func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	sum := backfillSum{Run: cmp.Or(c.RunID, "run_"+strings.ToLower(rand.Text()[:16])), DryRun: c.DryRun, Events: []actors.BackfillCount{}}
+	sum := backfillSum{Run: cmp.Or(c.RunID, "run_"+strings.ToLower(rand.Text()[:16])), DryRun: c.DryRun, Events: []resend.BackfillCount{}}
 	in := map[string]any{"run": sum.Run, "since": c.Since, "until": c.Until, "dryRun": c.DryRun}
-	counts := map[actors.BackfillCount]int{}
+	counts := map[resend.BackfillCount]int{}
 	for {
 		var header []string
 		if !c.DryRun { // the key makes the node repeat its earlier response for a part that is already done
@@ -84,7 +84,7 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cl
 		e.Events = n
 		sum.Events = append(sum.Events, e)
 	}
-	slices.SortFunc(sum.Events, func(a, b actors.BackfillCount) int {
+	slices.SortFunc(sum.Events, func(a, b resend.BackfillCount) int {
 		return cmp.Or(cmp.Compare(b.Events, a.Events), cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.Type, b.Type))
 	})
 	return sum.show(p)
@@ -98,7 +98,7 @@ func (s *backfillSum) show(p cli.Printer) error {
 		return p.Object(s)
 	}
 	shown := s.Events[:min(len(s.Events), maxCounts)]
-	err := cli.List(p, shown, []string{"events", "type", "channel"}, func(e actors.BackfillCount) []string { return []string{strconv.Itoa(e.Events), e.Type, e.Channel} })
+	err := cli.List(p, shown, []string{"events", "type", "channel"}, func(e resend.BackfillCount) []string { return []string{strconv.Itoa(e.Events), e.Type, e.Channel} })
 	if more := len(s.Events) - len(shown); more > 0 {
 		p.Say("and %d more combinations of type and channel; use --json to list all", more)
 	}

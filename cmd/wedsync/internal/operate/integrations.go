@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
@@ -221,15 +222,15 @@ func (c vendorsCmd) Run(p cli.Printer) error {
 		}
 		return describe(p, d)
 	}
-	return cli.List(p, cli.Convert(adapter.Vendors(), vendorOf), []string{"vendor", "name", "category", "accepts", "sends"}, func(d adapter.Description) []string {
-		return []string{d.Vendor, d.Name, cmp.Or(string(d.Category), "any"), cmp.Or(strings.Join(d.Sends, " "), "all"), strings.ReplaceAll(strings.Join(d.Receives, " "), adapter.AnyType, "all")}
+	return cli.List(p, cli.Convert(contract.Vendors(), vendorOf), []string{"vendor", "name", "category", "accepts", "sends"}, func(d contract.Description) []string {
+		return []string{d.Vendor, d.Name, cmp.Or(string(d.Category), "any"), cmp.Or(strings.Join(d.Sends, " "), "all"), strings.ReplaceAll(strings.Join(d.Receives, " "), contract.AnyType, "all")}
 	})
 }
 
-func describe(p cli.Printer, d adapter.Description) error {
+func describe(p cli.Printer, d contract.Description) error {
 	p.Say("%s (%s), %s\n%s\n", d.Name, d.Vendor, cmp.Or(string(d.Category), "any category"), d.Documented)
 	var rows [][]string
-	add := func(prefix string, fields []adapter.Field) {
+	add := func(prefix string, fields []contract.Field) {
 		for _, f := range fields {
 			need := ""
 			if f.Required {

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -203,7 +203,7 @@ func (c mappingsPreviewCmd) Run(ctx context.Context, node *cli.Client, w cli.Wor
 	if body.Mapping, err = cli.Body[api.Mapping](m); err != nil {
 		return err
 	}
-	return cli.Render(p, node.Response(node.Raw.PreviewMapping(ctx, body, nil)), func(found actors.Comparison) error {
+	return cli.Render(p, node.Response(node.Raw.PreviewMapping(ctx, body, nil)), func(found routing.Comparison) error {
 		return showComparison(p, found, mappingNames(ctx, node))
 	})
 }
@@ -227,7 +227,7 @@ func (c mappingsPreviewCmd) mapping(ctx context.Context, w cli.World, node *cli.
 }
 
 // showComparison prints the effects of a change. called labels a mapping ID.
-func showComparison(p cli.Printer, c actors.Comparison, called func(id string) string) error {
+func showComparison(p cli.Printer, c routing.Comparison, called func(id string) string) error {
 	p.Say("%d events examined; %d deliveries unchanged", c.Events, c.Unchanged)
 	if len(c.Integrations) == 0 {
 		p.Say("nothing would change")
@@ -240,7 +240,7 @@ func showComparison(p cli.Printer, c actors.Comparison, called func(id string) s
 	p.Say("")
 	err := p.Table([]string{"integration", "more", "fewer", "other", "dead", "later"}, rows)
 	p.Say("")
-	err = cmp.Or(err, cli.List(p, c.Differences, []string{"seq", "channel", "type", "integration", "change", "how"}, func(d actors.Difference) []string {
+	err = cmp.Or(err, cli.List(p, c.Differences, []string{"seq", "channel", "type", "integration", "change", "how"}, func(d routing.Difference) []string {
 		d.Before.Mapping, d.After.Mapping = called(d.Before.Mapping), called(d.After.Mapping)
 		return []string{cli.Count(d.Seq), d.Channel, d.Type, d.Integration, d.Change, cli.Short(describeChange(d), 200)}
 	}))
@@ -251,7 +251,7 @@ func showComparison(p cli.Printer, c actors.Comparison, called func(id string) s
 }
 
 // describeChange summarizes a difference in one line.
-func describeChange(d actors.Difference) string {
+func describeChange(d routing.Difference) string {
 	switch {
 	case d.Patch != nil:
 		return string(d.Patch)
@@ -263,7 +263,7 @@ func describeChange(d actors.Difference) string {
 	return fateInWords(d.Before) + " -> " + fateInWords(d.After)
 }
 
-func fateInWords(f actors.Fate) string {
+func fateInWords(f routing.Fate) string {
 	if f.Mapping == "" {
 		return f.Outcome
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -44,14 +44,14 @@ func (c integrationsPreviewCmd) Run(ctx context.Context, node *cli.Client, w cli
 		}
 		ev.Type, ev.Payload = c.Type, payload
 	}
-	return cli.Render(p, node.Response(node.Raw.PreviewIntegration(ctx, c.ID, ev, nil)), func(preview actors.Preview) error {
+	return cli.Render(p, node.Response(node.Raw.PreviewIntegration(ctx, c.ID, ev, nil)), func(preview routing.Preview) error {
 		preview.Mapping = mappingNames(ctx, node)(preview.Mapping)
 		showPreview(p, preview)
 		return nil
 	})
 }
 
-func showPreview(p cli.Printer, v actors.Preview) {
+func showPreview(p cli.Printer, v routing.Preview) {
 	switch {
 	case !v.Sends && v.Mapping == "":
 		p.Say("not sent: %s (%s)", cli.Plain(v.Detail), v.Reason)

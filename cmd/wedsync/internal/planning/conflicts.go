@@ -9,7 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -34,12 +34,12 @@ func (c weddingsSettleCmd) Run(ctx context.Context, k *kong.Context, node *cli.C
 		return node.Explain(err)
 	}
 	value := factText(w.Facts[c.Fact].Value)
-	if id, isItem := strings.CutPrefix(c.Fact, wedding.ItemPrefix); isItem {
+	if id, isItem := strings.CutPrefix(c.Fact, facts.ItemPrefix); isItem {
 		value = "removed"
 		if at := slices.IndexFunc(w.RunSheet.Items, func(item api.Item) bool { return item.ID == id }); at >= 0 {
 			value = w.RunSheet.Items[at].Title + ", " + cmp.Or(w.RunSheet.Items[at].Start, "without a start")
 		}
-	} else if c.Fact == wedding.FactDelay {
+	} else if c.Fact == facts.Delay {
 		value = fmt.Sprint(w.RunSheet.Delay, " min")
 	}
 	if w.Pending {

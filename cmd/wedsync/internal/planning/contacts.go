@@ -7,9 +7,9 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -58,7 +58,7 @@ type contactArg struct {
 // parseOwner reads an owner such as coupleId=c1. A single word is a supplier's ID. The node validates the result.
 func parseOwner(text string) map[string]string {
 	if !strings.Contains(text, "=") {
-		return map[string]string{wedding.SupplierVar: text}
+		return map[string]string{facts.SupplierVar: text}
 	}
 	owner := map[string]string{}
 	for pair := range strings.SplitSeq(text, ",") {
@@ -151,7 +151,7 @@ func (f contactFlags) change() api.ContactChange {
 		change.Addresses = []api.ContactAddress{}
 	}
 	for _, text := range f.Address {
-		if kind, rest, _ := strings.Cut(text, ":"); adapter.ReachByKind(kind).Personal() {
+		if kind, rest, _ := strings.Cut(text, ":"); contract.ReachByKind(kind).Personal() {
 			change.Addresses = append(change.Addresses, api.ContactAddress{Kind: kind, Address: rest})
 		} else if text != "" {
 			change.Addresses = append(change.Addresses, api.ContactAddress{Address: text})

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
@@ -38,7 +38,7 @@ func (c contactsImportCmd) Run(ctx context.Context, node *cli.Client, w cli.Worl
 		return err
 	}
 	node.SetTimeout(cli.NoTimeout) // the node has its own
-	body := server.ContactImport{
+	body := importer.ContactImport{
 		File: raw, Columns: c.Column, IDFrom: c.IDFrom, Encoding: c.Encoding, Sheet: c.Sheet, SkipMistakes: c.SkipMistakes, DryRun: c.DryRun,
 	}
 	if asks := cli.Terminal(w.Stdin) && !p.JSON && c.File != "-"; asks && !c.Yes {
@@ -65,9 +65,9 @@ func (c contactsImportCmd) Run(ctx context.Context, node *cli.Client, w cli.Worl
 	return p.Result(counts, "%d created, %d updated, %d unchanged", report.Created, report.Updated, report.Unchanged)
 }
 
-func showContactImport(p cli.Printer, report *server.ContactImportReport) error {
+func showContactImport(p cli.Printer, report *importer.ContactImportReport) error {
 	if !p.JSON {
-		err := cli.List(p, report.Contacts, []string{"line", "action", "name", "role", "addresses"}, func(c server.ImportedContact) []string {
+		err := cli.List(p, report.Contacts, []string{"line", "action", "name", "role", "addresses"}, func(c importer.ImportedContact) []string {
 			return []string{strconv.Itoa(c.Line), c.Action, c.Name, c.Role, strings.Join(c.Addresses, ", ")}
 		})
 		if err != nil {
@@ -77,19 +77,19 @@ func showContactImport(p cli.Printer, report *server.ContactImportReport) error 
 	return p.Result(report, "dry run: %d to create, %d to update, %d unchanged", report.Created, report.Updated, report.Unchanged)
 }
 
-func sendContacts(ctx context.Context, node *cli.Client, in server.ContactImport) (*server.ContactImportReport, error) {
+func sendContacts(ctx context.Context, node *cli.Client, in importer.ContactImport) (*importer.ContactImportReport, error) {
 	body, err := cli.Body[api.ContactImport](in)
 	if err != nil {
 		return nil, err
 	}
-	report, _, err := cli.Decode[*server.ContactImportReport](node.Retry(ctx, func() (any, error) {
+	report, _, err := cli.Decode[*importer.ContactImportReport](node.Retry(ctx, func() (any, error) {
 		return node.Raw.ImportContacts(ctx, body, nil)
 	}))
 	return report, err
 }
 
 // reviewContacts has a person confirm a new layout and its rows, and applies the corrections to the request.
-func reviewContacts(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer, request *server.ContactImport) error {
+func reviewContacts(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer, request *importer.ContactImport) error {
 	in := *request
 	in.Review, in.SkipMistakes, in.DryRun = true, true, true
 	choices := fileChoices{&in.Sheet, &in.Columns, &in.Skip}
@@ -101,7 +101,7 @@ func reviewContacts(ctx context.Context, node *cli.Client, w cli.World, p cli.Pr
 		return report.Layout, report.Mistakes, nil
 	})
 	for agreed := request.DryRun; !agreed && err == nil; {
-		var report *server.ContactImportReport
+		var report *importer.ContactImportReport
 		report, err = sendContacts(ctx, node, in)
 		if err != nil || len(report.Mistakes) > 0 {
 			break

@@ -12,9 +12,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
@@ -137,7 +137,7 @@ func (c fileChoices) toggle(layout *weddings.Layout, word string) bool {
 }
 
 // dialogue has a person confirm the layout and the rows, stores the weddings quietly, and offers to send the details.
-func (r importRun) dialogue(ctx context.Context, in server.Import) error {
+func (r importRun) dialogue(ctx context.Context, in importer.Import) error {
 	const fields = "id, couple, coupleEmail, date, start, end, place, room, guestCount, status, advice, supplier, supplierRole and supplierEmail"
 	in.Step = "store"
 	choices := fileChoices{&in.Sheet, &in.Columns, &in.Skip}
@@ -163,7 +163,7 @@ func (r importRun) dialogue(ctx context.Context, in server.Import) error {
 }
 
 // reviewRows shows the rows once, and applies the person's corrections to the request.
-func (r importRun) reviewRows(ctx context.Context, in *server.Import, choices fileChoices) (agreed bool, err error) {
+func (r importRun) reviewRows(ctx context.Context, in *importer.Import, choices fileChoices) (agreed bool, err error) {
 	preview, err := r.interview(ctx, *in)
 	if err != nil {
 		return false, err
@@ -184,8 +184,8 @@ func (r importRun) reviewRows(ctx context.Context, in *server.Import, choices fi
 			case q.ID == id: // without a valid answer, it is asked
 				in.Answers[id] = answer
 				return true
-			case q.ID == word+".booked" && q.Answer != wedding.Planned:
-				in.Answers[q.ID] = wedding.Planned
+			case q.ID == word+".booked" && q.Answer != facts.Planned:
+				in.Answers[q.ID] = facts.Planned
 				return true
 			}
 		}
@@ -194,16 +194,16 @@ func (r importRun) reviewRows(ctx context.Context, in *server.Import, choices fi
 }
 
 // showRows prints the guesses, and each row that changes something or is left out.
-func showRows(p cli.Printer, report *server.ImportReport) {
+func showRows(p cli.Printer, report *importer.ImportReport) {
 	for _, w := range report.Weddings {
 		if len(w.Changes)+len(w.Kept)+len(w.Messages) == 0 {
 			continue
 		}
 		p.Say("%s %d  %s", tick(true), w.Line, cli.Plain(report.Layout.Lines[w.Line]))
-		changes := cli.Convert(w.Changes, func(c server.ImportChange) string {
-			text := c.Field + " " + cmp.Or(server.ImportedValue(c.Field, c.New), "none")
+		changes := cli.Convert(w.Changes, func(c importer.ImportChange) string {
+			text := c.Field + " " + cmp.Or(importer.ImportedValue(c.Field, c.New), "none")
 			if c.Old != "" {
-				text += " (was " + server.ImportedValue(c.Field, c.Old) + ")"
+				text += " (was " + importer.ImportedValue(c.Field, c.Old) + ")"
 			}
 			return text
 		})
@@ -229,7 +229,7 @@ func showRows(p cli.Printer, report *server.ImportReport) {
 	p.Say("%d to create, %d to update, %d unchanged; nobody gets a message yet", report.Created, report.Updated, report.Unchanged)
 }
 
-func (r importRun) storeAndSend(ctx context.Context, in server.Import) error {
+func (r importRun) storeAndSend(ctx context.Context, in importer.Import) error {
 	report, err := r.carryOut(ctx, in)
 	if err != nil {
 		return err

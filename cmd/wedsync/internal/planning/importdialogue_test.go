@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/simulate"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 // terminalAt starts a node with a mail account. It returns functions that begin a run with what a person types, and count the mails.
@@ -40,7 +40,7 @@ func terminalAt(t *testing.T) (func(typed string) (importRun, *strings.Builder),
 func TestATerminalConfirmsTheLayoutAndThenSends(t *testing.T) {
 	t.Parallel()
 	begin, mails := terminalAt(t)
-	in := server.Import{DryRun: true, Checked: true, File: []byte(`,Date,,Band,Band email
+	in := importer.Import{DryRun: true, Checked: true, File: []byte(`,Date,,Band,Band email
 Una & Per,2025-06-14,70,Trio,trio@example.com
 Wen & Ola Shower,2025-06-21,20,Duo,duo@example.com
 Okoro,2025-06-28,90,,`)}
@@ -70,7 +70,7 @@ func TestATerminalConfirmsAListOfSuppliersOnce(t *testing.T) {
 	begin, _ := terminalAt(t)
 	for _, c := range []struct{ typed, created string }{{"A=company\n\n3\ny\n", "Trio [trio@example.com]"}, {"", "Duo []"}} {
 		r, out := begin(c.typed)
-		in := server.ContactImport{File: []byte("Act,Write to\nTrio,trio@example.com\nDuo,-\n")}
+		in := importer.ContactImport{File: []byte("Act,Write to\nTrio,trio@example.com\nDuo,-\n")}
 		if err := reviewContacts(t.Context(), r.node, r.w, r.p, &in); err != nil {
 			t.Fatalf("%v after\n%s", err, out)
 		}

@@ -12,7 +12,7 @@ import (
 	"unicode"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 // answerLater leaves the doubtful part of a file out, without settling its question.
@@ -20,7 +20,7 @@ const answerLater = "later"
 
 // checkWith checks a file until answer has nothing more to say. An answer can raise further questions. answer returns ""
 // to leave a question open.
-func (r importRun) checkWith(ctx context.Context, in server.Import, answer func(importPreview, server.ImportQuestion) (string, error)) (importPreview, error) {
+func (r importRun) checkWith(ctx context.Context, in importer.Import, answer func(importPreview, importer.ImportQuestion) (string, error)) (importPreview, error) {
 	in.Answers = maps.Collect(maps.All(in.Answers))
 	for {
 		report, err := sendImport(ctx, r.node, r.p, in)
@@ -48,12 +48,12 @@ func (r importRun) checkWith(ctx context.Context, in server.Import, answer func(
 }
 
 // check checks a file for a caller who cannot be asked. It puts off the questions that allow it, and stops at mistakes.
-func (r importRun) check(ctx context.Context, in server.Import) (importPreview, error) {
-	return r.checkWith(ctx, in, func(_ importPreview, q server.ImportQuestion) (string, error) { return r.putOff(q) })
+func (r importRun) check(ctx context.Context, in importer.Import) (importPreview, error) {
+	return r.checkWith(ctx, in, func(_ importPreview, q importer.ImportQuestion) (string, error) { return r.putOff(q) })
 }
 
 // putOff returns the answer that leaves the doubtful part out, or "" if there is none or --answer has a wrong value.
-func (r importRun) putOff(q server.ImportQuestion) (string, error) {
+func (r importRun) putOff(q importer.ImportQuestion) (string, error) {
 	if given := r.Answer[q.ID]; q.Later != "" && given != "" {
 		return "", cli.Usagef("%.40q is not an answer to this question:\n%s", given, strings.Join(cli.Convert(withChoices(q), cli.Plain), "\n")+nothingChanged)
 	}
@@ -64,8 +64,8 @@ func (r importRun) putOff(q server.ImportQuestion) (string, error) {
 }
 
 // interview checks a file, and asks its questions in the terminal.
-func (r importRun) interview(ctx context.Context, in server.Import) (importPreview, error) {
-	return r.checkWith(ctx, in, func(preview importPreview, q server.ImportQuestion) (string, error) {
+func (r importRun) interview(ctx context.Context, in importer.Import) (importPreview, error) {
+	return r.checkWith(ctx, in, func(preview importPreview, q importer.ImportQuestion) (string, error) {
 		if len(preview.Mistakes) > 0 && q.ID != "mistakes" {
 			return "", nil
 		}
@@ -75,7 +75,7 @@ func (r importRun) interview(ctx context.Context, in server.Import) (importPrevi
 }
 
 // ask returns the choice whose number is typed. An empty line puts the question off, or else ends the command.
-func (r importRun) ask(q server.ImportQuestion) (string, error) {
+func (r importRun) ask(q importer.ImportQuestion) (string, error) {
 	for _, line := range questionLines(q) {
 		r.p.Say("%s", cli.Plain(line))
 	}
@@ -112,7 +112,7 @@ func readLine(in io.Reader) (string, error) {
 }
 
 // questionLines returns a question's text and its details.
-func questionLines(q server.ImportQuestion) []string {
+func questionLines(q importer.ImportQuestion) []string {
 	lines := []string{q.Text}
 	for _, detail := range q.Details {
 		lines = append(lines, "  - "+detail)
@@ -121,7 +121,7 @@ func questionLines(q server.ImportQuestion) []string {
 }
 
 // withChoices returns the lines of a question, with the flag for each answer.
-func withChoices(q server.ImportQuestion) []string {
+func withChoices(q importer.ImportQuestion) []string {
 	lines := questionLines(q)
 	for _, c := range q.Choices {
 		lines = append(lines, fmt.Sprintf("  --answer %s   %s", quotedForShell(q.ID+"="+c.Value), c.Label))
@@ -141,9 +141,9 @@ func quotedForShell(argument string) string {
 }
 
 // unusedAnswers returns a note for each --answer whose question the file has not raised. It may have a typing mistake.
-func (r importRun) unusedAnswers(report *server.ImportReport) (notes []string) {
+func (r importRun) unusedAnswers(report *importer.ImportReport) (notes []string) {
 	for _, id := range slices.Sorted(maps.Keys(r.Answer)) {
-		asked := slices.ContainsFunc(report.Questions, func(q server.ImportQuestion) bool { return q.ID == id })
+		asked := slices.ContainsFunc(report.Questions, func(q importer.ImportQuestion) bool { return q.ID == id })
 		appliesUnasked := id == "guesses" || id == "mistakes" || id == "dates"
 		if !asked && !appliesUnasked {
 			notes = append(notes, cli.Plain(fmt.Sprintf("--answer %.60s is ignored, because the file raises no question with that ID", id)))
@@ -153,7 +153,7 @@ func (r importRun) unusedAnswers(report *server.ImportReport) (notes []string) {
 }
 
 // leftOut returns notes on what an import leaves out, and on the answers that would change that.
-func leftOut(report *server.ImportReport) (notes []string) {
+func leftOut(report *importer.ImportReport) (notes []string) {
 	for _, s := range report.Skipped {
 		row := "the row"
 		if s.Couple != "" {
@@ -162,8 +162,8 @@ func leftOut(report *server.ImportReport) (notes []string) {
 		notes = append(notes, fmt.Sprintf("line %d: %s is left out: %s", s.Line, row, s.Reason))
 	}
 	for _, q := range report.Questions {
-		values := strings.Join(cli.Convert(q.Choices, func(c server.ImportChoice) string { return c.Value }), "|")
-		at := slices.IndexFunc(q.Choices, func(c server.ImportChoice) bool { return c.Value == q.Answer })
+		values := strings.Join(cli.Convert(q.Choices, func(c importer.ImportChoice) string { return c.Value }), "|")
+		at := slices.IndexFunc(q.Choices, func(c importer.ImportChoice) bool { return c.Value == q.Answer })
 		switch {
 		case q.Answer == answerLater:
 			notes = append(notes, fmt.Sprintf("%s; to decide, pass --answer %s=%s", q.Later, q.ID, values))

@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/export/sheet"
@@ -35,8 +36,8 @@ The exit code is 0 if everybody is ready, 1 if anything needs attention, and 3 i
 // Run runs the command.
 func (c PreflightCmd) Run(ctx context.Context, p cli.Printer, w cli.World) error {
 	switch {
-	case c.Days < 0 || c.Days > wedding.MaxPreflightDays:
-		return cli.Usagef("--days %d must be between 0 and %d", c.Days, wedding.MaxPreflightDays)
+	case c.Days < 0 || c.Days > readiness.MaxPreflightDays:
+		return cli.Usagef("--days %d must be between 0 and %d", c.Days, readiness.MaxPreflightDays)
 	case c.CSV && p.JSON:
 		return cli.ErrCSVAndJSON
 	}
@@ -61,7 +62,7 @@ func (c PreflightCmd) Run(ctx context.Context, p cli.Printer, w cli.World) error
 	if result.Problems > 0 {
 		return fmt.Errorf("found %s", countOf(result.Problems, "problem", "problems"))
 	}
-	if u := result.Unheard; u != nil && (u.Kind == wedding.UnheardRefused || u.Kind == wedding.UnheardUnread) {
+	if u := result.Unheard; u != nil && (u.Kind == readiness.UnheardRefused || u.Kind == readiness.UnheardUnread) {
 		return fmt.Errorf("the mailbox of %s is not being read", u.Account)
 	}
 	return nil
@@ -121,7 +122,7 @@ func printReadiness(p cli.Printer, w api.Readiness) {
 	if start, err := event.ReadMoment(w.Start); err == nil && w.MovedFrom != "" {
 		title += start.Format(", moved to Monday 2 January 2006")
 	}
-	if w.Status == wedding.Cancelled {
+	if w.Status == facts.Cancelled {
 		title += ", cancelled"
 	} else if w.Postponed {
 		title += ", postponed"

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -68,7 +68,7 @@ func (c weddingsListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printe
 
 // statusText returns a wedding's status, such as "postponed, 2 unread".
 func statusText(status string, postponed bool, unread int) string {
-	if postponed && status != wedding.Cancelled {
+	if postponed && status != facts.Cancelled {
 		status = "postponed"
 	}
 	if unread > 0 {
@@ -144,7 +144,7 @@ func printWeddingSections(p cli.Printer, w api.Wedding, participants []api.Parti
 	return cmp.Or(
 		cli.Section(p, slices.Sorted(maps.Keys(w.Facts)), []string{"fact", "value", "previous", "source", "at"}, func(name string) []string {
 			f := w.Facts[name]
-			if name == wedding.FactSchedule { // it has its own table
+			if name == facts.Schedule { // it has its own table
 				return []string{name, countOf(len(w.RunSheet.Items), "item", "items"), "", f.Source, cli.Timestamp(f.At)}
 			}
 			return []string{name, factText(f.Value), factText(f.Previous), f.Source, cli.Timestamp(f.At)}
@@ -154,7 +154,7 @@ func printWeddingSections(p cli.Printer, w api.Wedding, participants []api.Parti
 			return []string{b.ID, b.Status, b.Participant}
 		}),
 		cli.Section(p, participants, []string{"participant", "role", "name", "owner", "channels"}, func(p api.Participant) []string {
-			return []string{p.ID, p.Role, p.Name, wedding.Owner(p.Owner).String(), strings.Join(p.Channels, ", ")}
+			return []string{p.ID, p.Role, p.Name, facts.Owner(p.Owner).String(), strings.Join(p.Channels, ", ")}
 		}),
 		cli.Section(p, w.Conflicts, []string{"conflict", "kind", "value", "source", "other value", "other source", "participant"}, func(c api.Conflict) []string {
 			return []string{c.Fact, c.Kind, cli.Short(c.Value, 60), c.Source, cli.Short(c.OtherValue, 60), c.OtherSource, c.Participant}

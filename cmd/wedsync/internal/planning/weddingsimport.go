@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
@@ -67,7 +67,7 @@ func (c weddingsImportCmd) Run(ctx context.Context, node *cli.Client, w cli.Worl
 		return err
 	}
 	r := importRun{c, node, w, p}
-	in := server.Import{
+	in := importer.Import{
 		File: raw, Columns: c.Column, TimeZone: c.TimeZone, Dates: c.Dates, Encoding: c.Encoding, Sheet: c.Sheet, IDFrom: c.IDFrom, Answers: c.Answer,
 		Skip: c.Skip, Basic: c.Basic, Exact: c.Exact, Overwrite: c.Overwrite, Fresh: c.Fresh, DryRun: true, Checked: r.canAsk() && !c.Yes,
 	}
@@ -92,7 +92,7 @@ func readImportFile(name string, stdin io.Reader) ([]byte, error) {
 }
 
 // inOneStep imports a file, and sends its messages with it.
-func (r importRun) inOneStep(ctx context.Context, in server.Import) error {
+func (r importRun) inOneStep(ctx context.Context, in importer.Import) error {
 	check := r.check
 	if r.canAsk() {
 		check = r.interview
@@ -114,8 +114,8 @@ type importRun struct {
 
 // importPreview is a request with the report of its dry run.
 type importPreview struct {
-	*server.ImportReport
-	request server.Import
+	*importer.ImportReport
+	request importer.Import
 }
 
 // finish shows a preview, has it confirmed if necessary, and carries it out.
@@ -147,7 +147,7 @@ func (r importRun) finish(ctx context.Context, preview importPreview) (err error
 }
 
 // carryOut sends an import that has been checked. It is blocked if a wedding has changed in the meantime.
-func (r importRun) carryOut(ctx context.Context, in server.Import) (*server.ImportReport, error) {
+func (r importRun) carryOut(ctx context.Context, in importer.Import) (*importer.ImportReport, error) {
 	report, err := sendImport(ctx, r.node, r.p, in)
 	if err != nil {
 		return nil, err
@@ -156,7 +156,7 @@ func (r importRun) carryOut(ctx context.Context, in server.Import) (*server.Impo
 }
 
 // sendImport sends a file, and says now and then that the node is still at work.
-func sendImport(ctx context.Context, node *cli.Client, p cli.Printer, in server.Import) (*server.ImportReport, error) {
+func sendImport(ctx context.Context, node *cli.Client, p cli.Printer, in importer.Import) (*importer.ImportReport, error) {
 	defer cli.Every(importProgress, func(waited time.Duration) {
 		p.Note(fmt.Sprintf("still %s the weddings after %s", map[bool]string{true: "checking", false: "importing"}[in.DryRun], waited))
 	})()
@@ -165,14 +165,14 @@ func sendImport(ctx context.Context, node *cli.Client, p cli.Printer, in server.
 	if err != nil {
 		return nil, err
 	}
-	report, _, err := cli.Decode[*server.ImportReport](node.Retry(ctx, func() (any, error) {
+	report, _, err := cli.Decode[*importer.ImportReport](node.Retry(ctx, func() (any, error) {
 		return node.Raw.ImportWeddings(ctx, body, nil)
 	}))
 	return report, err
 }
 
 // importBlocker returns a cli.UsageError with a report's mistakes and open questions, or nil.
-func importBlocker(report *server.ImportReport) error {
+func importBlocker(report *importer.ImportReport) error {
 	lines := slices.Clone(report.Mistakes)
 	if len(lines) > 0 {
 		lines = append(lines, "correct the file, or use --time-zone, --column, --dates, --encoding or --sheet to describe it")
@@ -185,7 +185,7 @@ func importBlocker(report *server.ImportReport) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	guessesPutOff := slices.ContainsFunc(report.Questions, func(q server.ImportQuestion) bool { return q.ID == "guesses" && q.Answer == answerLater })
+	guessesPutOff := slices.ContainsFunc(report.Questions, func(q importer.ImportQuestion) bool { return q.ID == "guesses" && q.Answer == answerLater })
 	if guessesPutOff && len(report.Mistakes) == 0 {
 		lines = append(lines, "or pass --answer guesses=yes, if all of the guesses in the notes are right")
 	}
@@ -193,7 +193,7 @@ func importBlocker(report *server.ImportReport) error {
 }
 
 // importSummary describes a finished import.
-func importSummary(report *server.ImportReport) string {
+func importSummary(report *importer.ImportReport) string {
 	text := fmt.Sprintf("%d created, %d updated, %d unchanged", report.Created, report.Updated, report.Unchanged)
 	if len(report.Skipped) > 0 {
 		text += fmt.Sprintf(", %d left out", len(report.Skipped))
@@ -201,7 +201,7 @@ func importSummary(report *server.ImportReport) string {
 	if report.Proposals > 0 {
 		text += "\nproposed values for " + countOf(report.Proposals, "wedding", "weddings") + ` await the planner; see "wedsync weddings accept"`
 	}
-	if pending := slices.DeleteFunc(slices.Clone(report.Weddings), func(r *server.ImportedRow) bool { return !r.Pending }); len(pending) > 0 {
+	if pending := slices.DeleteFunc(slices.Clone(report.Weddings), func(r *importer.ImportedRow) bool { return !r.Pending }); len(pending) > 0 {
 		text += "\n" + countOf(len(pending), "change is ", "changes are ") + pendingNote
 	}
 	return text
@@ -230,19 +230,19 @@ func (r importRun) confirm(preview importPreview) error {
 }
 
 // showImport prints the field of each column, the first rows that differ from their wedding, and the totals.
-func showImport(p cli.Printer, report *server.ImportReport) error {
-	err := cli.List(p, report.Columns, []string{"column", "field"}, func(c server.ImportColumn) []string { return []string{c.Title, c.Field} })
+func showImport(p cli.Printer, report *importer.ImportReport) error {
+	err := cli.List(p, report.Columns, []string{"column", "field"}, func(c importer.ImportColumn) []string { return []string{c.Title, c.Field} })
 	if err != nil || len(report.Mistakes) > 0 {
 		return err
 	}
-	changed := slices.DeleteFunc(slices.Clone(report.Weddings), func(r *server.ImportedRow) bool { return len(r.Changes)+len(r.Kept) == 0 })
+	changed := slices.DeleteFunc(slices.Clone(report.Weddings), func(r *importer.ImportedRow) bool { return len(r.Changes)+len(r.Kept) == 0 })
 	shown := changed[:min(len(changed), importRowsShown)]
-	err = cli.Section(p, shown, []string{"line", "action", "id", "couple", "start", "end", "place", "guests", "status"}, func(r *server.ImportedRow) []string {
+	err = cli.Section(p, shown, []string{"line", "action", "id", "couple", "start", "end", "place", "guests", "status"}, func(r *importer.ImportedRow) []string {
 		return []string{strconv.Itoa(r.Line), r.Action, r.ID, cli.Short(r.Couple, 30), r.Start, r.End, cli.Short(r.Place, 30), cli.OptionalCount(r.GuestCount), r.Status}
 	})
 	for _, r := range shown {
 		for _, c := range r.Changes {
-			if r.Action != server.ImportCreate || c.Field == "supplier" || c.Field == "coupleEmail" {
+			if r.Action != importer.ImportCreate || c.Field == "supplier" || c.Field == "coupleEmail" {
 				p.Say("line %d: %s: %s -> %s", r.Line, c.Field, cli.Plain(cmp.Or(c.Old, "none")), cli.Plain(cmp.Or(c.New, "none")))
 			}
 		}
@@ -268,7 +268,7 @@ func (weddingsExportCmd) Run(ctx context.Context, node *cli.Client, p cli.Printe
 }
 
 // showUnapplied prints the cells of a row that differ from its wedding, and are not applied.
-func showUnapplied(p cli.Printer, r *server.ImportedRow) {
+func showUnapplied(p cli.Printer, r *importer.ImportedRow) {
 	for _, c := range r.Kept {
 		p.Say("line %d: %s stays %s, as changed in wedsync; the file has %s", r.Line, c.Field, cli.Plain(cmp.Or(c.Old, "empty")), cli.Plain(c.New))
 	}

@@ -7,12 +7,12 @@ import (
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
-	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 func TestImportSummaryMentionsPendingChanges(t *testing.T) {
 	t.Parallel()
-	report := &server.ImportReport{Updated: 2, Weddings: []*server.ImportedRow{{Pending: true}, {}}}
+	report := &importer.ImportReport{Updated: 2, Weddings: []*importer.ImportedRow{{Pending: true}, {}}}
 	if got, want := importSummary(report), "0 created, 2 updated, 0 unchanged\n1 change is "+pendingNote; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -29,7 +29,7 @@ func TestImportAsksInATerminal(t *testing.T) {
 	typed := strings.NewReader("seven\n2\n1\n\ny\n")
 	r := importRun{node: node, w: cli.World{Stdin: typed}, p: cli.Printer{Out: &out}}
 	file := "Couple,Date,Time,Status\nIda & Bo,2025-06-19,7:30,Booked\nKim & Lu,2025-07-17,,Option\n"
-	preview, err := r.interview(t.Context(), server.Import{File: []byte(file), TimeZone: "UTC", DryRun: true})
+	preview, err := r.interview(t.Context(), importer.Import{File: []byte(file), TimeZone: "UTC", DryRun: true})
 	if err != nil || preview.Blocked() || len(preview.Weddings) != 1 || !strings.Contains(preview.Weddings[0].Start, "T19:30") {
 		t.Fatalf("got %+v, %v after\n%s", preview.ImportReport, err, &out)
 	}

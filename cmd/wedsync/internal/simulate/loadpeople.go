@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/loadtest/load/people"
 )
@@ -25,8 +25,8 @@ func (c loadPeopleCmd) Run(ctx context.Context, p cli.Printer) error {
 	if c.Weddings < 1 {
 		return cli.Usagef("--weddings is %d; use 1 or more", c.Weddings)
 	}
-	off, err1 := people.Simulate(ctx, c.Weddings, c.Seed, wedding.Reminders{})
-	on, err2 := people.Simulate(ctx, c.Weddings, c.Seed, wedding.Reminders{Enabled: true})
+	off, err1 := people.Simulate(ctx, c.Weddings, c.Seed, messaging.Reminders{})
+	on, err2 := people.Simulate(ctx, c.Weddings, c.Seed, messaging.Reminders{Enabled: true})
 	if errors.Join(err1, err2) != nil {
 		return errors.New("interrupted")
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -15,7 +15,7 @@ import (
 
 // actorsView is the view model of the actors page.
 type actorsView struct {
-	actors.ActorList
+	observer.ActorList
 	filter    api.ActorFilter
 	unhealthy int
 	wrong     string // why the filter is invalid
@@ -58,7 +58,7 @@ func (x *actorsView) counted() string {
 }
 
 // actorName returns an actor's title. Hosts and shards have no ID.
-func actorName(s *actors.ActorStatus) string {
+func actorName(s *observer.ActorStatus) string {
 	switch {
 	case s.ID != "":
 		return s.ID
@@ -69,7 +69,7 @@ func actorName(s *actors.ActorStatus) string {
 }
 
 // actorPlace describes an actor's kind and where it runs.
-func actorPlace(s *actors.ActorStatus) string {
+func actorPlace(s *observer.ActorStatus) string {
 	if s.ID == "" { // the title already names the kind
 		return "on " + s.Node
 	}
@@ -80,7 +80,7 @@ func actorPlace(s *actors.ActorStatus) string {
 }
 
 // actorURL returns the page of an actor's integration or channel, or "" if there is none that the key may see.
-func actorURL(v *site.Visit, s *actors.ActorStatus) string {
+func actorURL(v *site.Visit, s *observer.ActorStatus) string {
 	switch {
 	case s.Kind == "integration" && v.May(access.IntegrationsRead):
 		return site.IntegrationURL(s.ID)
@@ -96,6 +96,6 @@ func actorsURL(node, kind string) string {
 }
 
 // actorTone returns the state whose icon and color represent an actor.
-func actorTone(s *actors.ActorStatus) string {
+func actorTone(s *observer.ActorStatus) string {
 	return cmp.Or(map[string]string{"running": "healthy", "paused": "paused", "backoff": "degraded"}[s.State], "open")
 }

@@ -12,7 +12,7 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
 
@@ -432,7 +432,7 @@ func actorsPart(v *site.Visit, x *actorsView) templ.Component {
 	})
 }
 
-func actorRow(v *site.Visit, s *actors.ActorStatus) templ.Component {
+func actorRow(v *site.Visit, s *observer.ActorStatus) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -61,7 +61,7 @@ func mappingWrong(p *problem.Problem) templ.Component {
 }
 
 // comparison shows how an edited mapping would change the deliveries of recent events.
-func comparison(c *actors.Comparison, names, mappings map[string]string) templ.Component {
+func comparison(c *routing.Comparison, names, mappings map[string]string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -233,7 +233,7 @@ func comparison(c *actors.Comparison, names, mappings map[string]string) templ.C
 	})
 }
 
-func changesText(c *actors.Changes) string {
+func changesText(c *routing.Changes) string {
 	var all []string
 	add := func(n int, what string) {
 		if n > 0 {
@@ -248,7 +248,7 @@ func changesText(c *actors.Changes) string {
 	return strings.Join(all, ", ")
 }
 
-func difference(d *actors.Difference, names, mappings map[string]string) templ.Component {
+func difference(d *routing.Difference, names, mappings map[string]string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -490,7 +490,7 @@ func difference(d *actors.Difference, names, mappings map[string]string) templ.C
 	})
 }
 
-func fateText(f *actors.Fate, mappings map[string]string) string {
+func fateText(f *routing.Fate, mappings map[string]string) string {
 	text := map[string]string{"sent": "sent", "skipped": "skipped", "dead": "failed", "none": "not selected"}[f.Outcome]
 	switch f.Mapping {
 	case "":

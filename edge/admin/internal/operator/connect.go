@@ -7,9 +7,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -35,8 +36,8 @@ func (h *Handler) routeConnect(s *site.Router) {
 }
 
 // vendorsFor returns the external vendors whose name or category contains every word of a search, sorted by name.
-func vendorsFor(search string) []adapter.Description {
-	return slices.DeleteFunc(vendors.External(), func(d adapter.Description) bool {
+func vendorsFor(search string) []contract.Description {
+	return slices.DeleteFunc(vendors.External(), func(d contract.Description) bool {
 		return !site.HasAll(d.Name+" "+d.Vendor+" "+categoryName(d.Category), site.WordsOf(search))
 	})
 }
@@ -46,7 +47,7 @@ func categoryName(c event.Category) string {
 		return "Any system"
 	}
 	name := site.Sentence(strings.NewReplacer("-", " ", "crm", "CRM").Replace(string(c)))
-	if reach := adapter.ReachOf(c); reach.Personal() { // the vendor's own spelling, as in "WhatsApp business"
+	if reach := contract.ReachOf(c); reach.Personal() { // the vendor's own spelling, as in "WhatsApp business"
 		return strings.Replace(name, site.Sentence(reach.Kind), reach.Name, 1)
 	}
 	return name
@@ -78,17 +79,17 @@ func (h *Handler) chooseVendor(v *site.Visit) (site.Screen, error) {
 	return site.Screen{Title: "Connect " + d.Name, Body: vendorForm(v, d)}, nil
 }
 
-func pathVendor(v *site.Visit) (adapter.Description, error) {
+func pathVendor(v *site.Visit) (contract.Description, error) {
 	return site.DescribeVendor(v.PathValue("vendor"))
 }
 
-func (h *Handler) checkNew(v *site.Visit, d adapter.Description) (templ.Component, error) {
+func (h *Handler) checkNew(v *site.Visit, d contract.Description) (templ.Component, error) {
 	wrong, err := v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: api.SettingsOf(v.PostForm, d.Settings), Secrets: api.SecretsOf(v.PostForm, d.Secrets)})
 	return fieldErrors(d, wrong), err
 }
 
 // create validates the form and stores a paused integration.
-func (h *Handler) create(v *site.Visit, d adapter.Description) (templ.Component, error) {
+func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component, error) {
 	settings, secrets := api.SettingsOf(v.PostForm, d.Settings), api.SecretsOf(v.PostForm, d.Secrets)
 	wrong, err := v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: settings, Secrets: secrets})
 	if err != nil {
@@ -123,8 +124,8 @@ func (h *Handler) create(v *site.Visit, d adapter.Description) (templ.Component,
 }
 
 // makeSecret fills a form field with a newly generated secret.
-func (h *Handler) makeSecret(v *site.Visit, d adapter.Description) (templ.Component, error) {
-	at := slices.IndexFunc(d.Secrets, func(f adapter.Field) bool { return f.Name == v.PathValue("name") && f.Makeable })
+func (h *Handler) makeSecret(v *site.Visit, d contract.Description) (templ.Component, error) {
+	at := slices.IndexFunc(d.Secrets, func(f contract.Field) bool { return f.Name == v.PathValue("name") && f.Makeable })
 	if at < 0 {
 		return nil, problem.New(problem.SecretsInvalid, "this secret is issued by %s; copy it from there", d.Name)
 	}
@@ -168,7 +169,7 @@ func (h *Handler) previewMapping(v *site.Visit) (templ.Component, error) {
 	if err != nil {
 		return previewText(problem.Of(err).Detail), nil // a half-typed pattern is often invalid
 	}
-	differences := slices.DeleteFunc(c.Differences, func(d actors.Difference) bool { return d.Integration != v.PathValue("id") })
+	differences := slices.DeleteFunc(c.Differences, func(d routing.Difference) bool { return d.Integration != v.PathValue("id") })
 	return previewList(c.Events, differences[max(0, len(differences)-previewedShown):]), nil
 }
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
@@ -133,7 +133,7 @@ func seqOf(v *site.Visit) (uint64, error) {
 
 // previewView is the request that an event would produce now, or the reason why it cannot be shown.
 type previewView struct {
-	*actors.Preview
+	*routing.Preview
 	why string
 }
 

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
@@ -110,9 +111,9 @@ type deliveriesView struct {
 	affected []affectedWedding // set only if the list is not filtered by wedding
 
 	mayGiveUp               bool
-	inLineMore              bool          // inLine is a lower bound
-	unreachable             []wedding.Row // people of the searched wedding who have no working address
-	coupleName, weddingPage string        // of that wedding
+	inLineMore              bool            // inLine is a lower bound
+	unreachable             []messaging.Row // people of the searched wedding who have no working address
+	coupleName, weddingPage string          // of that wedding
 }
 
 // affectedWedding is a wedding that has pending deliveries.
@@ -261,7 +262,7 @@ func (x *deliveriesView) findOutstanding(v *site.Visit, pending []api.Waits) err
 		return nil
 	}
 	recipients, err := v.Recipients(v.Context(), id)
-	x.unreachable = slices.DeleteFunc(slices.Clone(recipients.Items), func(r wedding.Row) bool { return r.State != wedding.Unreachable })
+	x.unreachable = slices.DeleteFunc(slices.Clone(recipients.Items), func(r messaging.Row) bool { return r.State != tracking.Unreachable })
 	x.coupleName = v.CoupleName(id, "")
 	return err
 }

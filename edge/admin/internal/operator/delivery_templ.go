@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
@@ -732,7 +732,7 @@ func attemptsTable(attempts []analytics.AttemptRow) templ.Component {
 }
 
 // callShown shows a rebuilt request or email, with secrets masked.
-func callShown(p *actors.Preview) templ.Component {
+func callShown(p *routing.Preview) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

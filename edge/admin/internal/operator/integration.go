@@ -8,7 +8,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
@@ -63,7 +63,7 @@ func (x *integrationView) deletion(all []site.Member) string {
 // integrationView is the view model of an integration's page.
 type integrationView struct {
 	site.Member
-	vendor   adapter.Description
+	vendor   contract.Description
 	periods  []period
 	from     time.Time // start of the timeline
 	chart    chart

@@ -10,8 +10,8 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -195,7 +195,7 @@ func listOf(text string) []string {
 // compareMapping shows how the edited mapping would change recent deliveries, or why it is invalid.
 func (h *Handler) compareMapping(v *site.Visit) (templ.Component, error) {
 	m, err := editedMapping(v)
-	var c actors.Comparison
+	var c routing.Comparison
 	if m.ID = cmp.Or(m.ID, unsaved); err == nil {
 		c, err = v.CompareMapping(v.Context(), m, previewLast)
 	}

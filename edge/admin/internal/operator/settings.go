@@ -7,7 +7,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -73,11 +73,11 @@ func (h *Handler) saveSettings(v *site.Visit, x *integrationView) (_ templ.Compo
 }
 
 // settingsNow lists the stored settings that differ from the form, one per line.
-func settingsNow(d adapter.Description, theirs, own *api.Integration) []string {
+func settingsNow(d contract.Description, theirs, own *api.Integration) []string {
 	now, entered := api.SettingTexts(theirs.Settings), api.SettingTexts(own.Settings)
 	now["name"], entered["name"], now["channel"], entered["channel"] = theirs.Name, own.Name, theirs.Channel, own.Channel
 	var told []string
-	for _, f := range append([]adapter.Field{{Name: "name", Label: "Name"}, {Name: "channel", Label: "Channel for incoming webhooks"}}, d.Settings...) {
+	for _, f := range append([]contract.Field{{Name: "name", Label: "Name"}, {Name: "channel", Label: "Channel for incoming webhooks"}}, d.Settings...) {
 		if now[f.Name] != entered[f.Name] {
 			told = append(told, f.Label+": "+cmp.Or(now[f.Name], "none"))
 		}

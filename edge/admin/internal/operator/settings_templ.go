@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
@@ -189,7 +189,7 @@ func settingsPart(v *site.Visit, x *integrationView) templ.Component {
 }
 
 // vendorFields shows the inputs for a vendor's settings and secrets. Rarely changed ones are under "Advanced".
-func vendorFields(d adapter.Description, values, wrong map[string]string, secrets bool, stored []string) templ.Component {
+func vendorFields(d contract.Description, values, wrong map[string]string, secrets bool, stored []string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -267,16 +267,16 @@ func vendorFields(d adapter.Description, values, wrong map[string]string, secret
 }
 
 // folds reports whether a field belongs under "Advanced".
-func folds(f adapter.Field) bool { return f.Default != "" || f.Seldom }
+func folds(f contract.Field) bool { return f.Default != "" || f.Seldom }
 
 // changed reports whether an advanced field has a non-default value or an error.
-func changed(d adapter.Description, values, wrong map[string]string) bool {
-	return slices.ContainsFunc(d.Settings, func(f adapter.Field) bool {
+func changed(d contract.Description, values, wrong map[string]string) bool {
+	return slices.ContainsFunc(d.Settings, func(f contract.Field) bool {
 		return folds(f) && (values[f.Name] != "" && values[f.Name] != f.Default || wrong[api.SettingField+f.Name] != "")
-	}) || slices.ContainsFunc(d.Secrets, func(f adapter.Field) bool { return folds(f) && wrong[api.SecretField+f.Name] != "" })
+	}) || slices.ContainsFunc(d.Secrets, func(f contract.Field) bool { return folds(f) && wrong[api.SecretField+f.Name] != "" })
 }
 
-func secretInput(d adapter.Description, f adapter.Field, wrong string, stored []string) templ.Component {
+func secretInput(d contract.Description, f contract.Field, wrong string, stored []string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -366,7 +366,7 @@ func secretInput(d adapter.Description, f adapter.Field, wrong string, stored []
 	})
 }
 
-func emptySecret(f adapter.Field, stored, instead bool) templ.Component {
+func emptySecret(f contract.Field, stored, instead bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -453,7 +453,7 @@ func emptySecret(f adapter.Field, stored, instead bool) templ.Component {
 	})
 }
 
-func settingInput(f adapter.Field, value, wrong string) templ.Component {
+func settingInput(f contract.Field, value, wrong string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -658,7 +658,7 @@ func settingInput(f adapter.Field, value, wrong string) templ.Component {
 }
 
 // madeField shows a newly generated secret in clear text, so that it can be copied to the vendor's system.
-func madeField(f adapter.Field, secret string) templ.Component {
+func madeField(f contract.Field, secret string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -735,14 +735,14 @@ func madeField(f adapter.Field, secret string) templ.Component {
 	})
 }
 
-func secretHint(f adapter.Field, stored bool) string {
+func secretHint(f contract.Field, stored bool) string {
 	if stored {
 		return "leave empty to keep the current value"
 	}
 	return site.HintOf(f)
 }
 
-func required(f adapter.Field) templ.Component {
+func required(f contract.Field) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -769,7 +769,7 @@ func required(f adapter.Field) templ.Component {
 	})
 }
 
-func fieldHelp(kind string, f adapter.Field, wrong string) templ.Component {
+func fieldHelp(kind string, f contract.Field, wrong string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -899,7 +899,7 @@ func fieldWrong(id, wrong string, instead bool) templ.Component {
 }
 
 // fieldErrors replaces the error messages next to all fields.
-func fieldErrors(d adapter.Description, wrong []problem.Field) templ.Component {
+func fieldErrors(d contract.Description, wrong []problem.Field) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -933,7 +933,7 @@ func fieldErrors(d adapter.Description, wrong []problem.Field) templ.Component {
 }
 
 // saved reports the result, and empties the inputs of the entered secrets, so that the next save does not store them again.
-func saved(d adapter.Description, in api.Integration, entered map[string]event.Secret) templ.Component {
+func saved(d contract.Description, in api.Integration, entered map[string]event.Secret) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -1294,7 +1294,7 @@ func retireButton(old, instead bool) templ.Component {
 	})
 }
 
-func makes(d adapter.Description) bool {
+func makes(d contract.Description) bool {
 	for _, f := range d.Secrets {
 		if f.Makeable {
 			return true

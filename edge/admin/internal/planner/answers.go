@@ -10,9 +10,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -47,7 +48,7 @@ type person struct {
 	wedding, row, kind string
 	name, phone        string
 	email, couple      string // for answering a remark
-	state              wedding.State
+	state              tracking.State
 	written            bool // has unread remarks
 	resendable         bool // see [resendable]
 	removed            bool // has been removed, and may not know it
@@ -67,14 +68,14 @@ func (p *person) element(name string) string {
 
 // answers reports whether the row describes a person, not a system or a fact. Those who have left have no state.
 func (p *person) answers() bool {
-	return p.kind == wedding.KindParticipant || p.kind == wedding.KindPerson && p.state != ""
+	return p.kind == tracking.KindParticipant || p.kind == tracking.KindPerson && p.state != ""
 }
 
 // askable reports whether sending the facts again can help.
 func (p *person) askable() bool {
-	pointless := []wedding.State{wedding.Unreachable, wedding.Declined, wedding.BookingCancelled, wedding.StateConfirmed}
-	untold := p.kind == wedding.KindPerson && p.state == wedding.NotNotified && !p.removed
-	return p.resendable || untold || p.kind == wedding.KindParticipant && !slices.Contains(pointless, p.state)
+	pointless := []tracking.State{tracking.Unreachable, tracking.Declined, tracking.BookingCancelled, tracking.StateConfirmed}
+	untold := p.kind == tracking.KindPerson && p.state == tracking.NotNotified && !p.removed
+	return p.resendable || untold || p.kind == tracking.KindParticipant && !slices.Contains(pointless, p.state)
 }
 
 func (h *Handler) confirmByPhone(v *site.Visit) (templ.Component, error) {
@@ -83,8 +84,8 @@ func (h *Handler) confirmByPhone(v *site.Visit) (templ.Component, error) {
 		return nil, site.FormProblem(err)
 	}
 	comment := strings.TrimSpace(strings.ReplaceAll(v.PostFormValue("comment"), "\r\n", "\n"))
-	if utf8.RuneCountInString(comment) > wedding.MaxCommentChars {
-		return nil, site.WrongField(problem.FieldInvalid, "comment", "shorten the note to "+site.Count(wedding.MaxCommentChars)+" characters")
+	if utf8.RuneCountInString(comment) > answers.MaxCommentChars {
+		return nil, site.WrongField(problem.FieldInvalid, "comment", "shorten the note to "+site.Count(answers.MaxCommentChars)+" characters")
 	}
 	answer := api.PhoneAnswer{Comment: comment, Declined: v.PostFormValue("answer") == "declined", Version: &version}
 	row, err := v.ConfirmByPhone(v.Context(), v.PathValue("id"), v.PathValue("row"), answer)
@@ -109,7 +110,7 @@ func (h *Handler) askAgain(v *site.Visit) (templ.Component, error) {
 		}
 		return nil, plainProblem(err)
 	}
-	if row.Kind == wedding.KindSystem {
+	if row.Kind == tracking.KindSystem {
 		return site.Done("Sending the details to " + row.Name + " again."), nil
 	}
 	return site.Done("Asking " + site.PersonName(row.Name, row.ID, row.Kind) + " again."), nil
@@ -123,7 +124,7 @@ func (h *Handler) addressForm(v *site.Visit, x *weddingView) (templ.Component, e
 	for _, m := range x.row.Methods {
 		choice := addressChoice{m.Kind + " " + m.Contact, "Replace " + m.Contact + " (" + methodWords(m.Kind) + ")"}
 		switch {
-		case m.Kind == wedding.KindSystem || m.Contact == "":
+		case m.Kind == tracking.KindSystem || m.Contact == "":
 		case m.Unreachable != "":
 			failing = append(failing, choice)
 		default:
@@ -131,7 +132,7 @@ func (h *Handler) addressForm(v *site.Visit, x *weddingView) (templ.Component, e
 		}
 	}
 	for _, kind := range v.AddressKinds() {
-		if !slices.ContainsFunc(x.row.Methods, func(m wedding.Method) bool { return m.Kind == kind }) {
+		if !slices.ContainsFunc(x.row.Methods, func(m tracking.Method) bool { return m.Kind == kind }) {
 			others = append(others, addressChoice{kind, "Add: " + methodWords(kind)})
 		}
 	}
@@ -154,7 +155,7 @@ func (h *Handler) correctAddress(v *site.Visit) (templ.Component, error) {
 	case len(p.Errors) == 0 && !strings.HasPrefix(p.Detail, "address:"):
 		return nil, site.WrongField(p.Code, "address", "this address cannot be changed here; ask your administrator")
 	}
-	switch reach := adapter.ReachByKind(wanted.Kind); reach.Address {
+	switch reach := contract.ReachByKind(wanted.Kind); reach.Address {
 	case event.AddressEmail:
 		return nil, site.WrongField(p.Code, "address", "enter one email address, such as name@example.com")
 	case event.AddressChannel:

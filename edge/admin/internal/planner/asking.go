@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -17,7 +19,7 @@ const confirmInput = "confirm"
 
 // changeRow is a supplier, or another person whom a change concerns.
 type changeRow struct {
-	wedding.ReviewRow // empty unless the person is a supplier
+	editing.ReviewRow // empty unless the person is a supplier
 
 	id, name, role string
 	asked          bool // the person must confirm, or can be asked to
@@ -70,9 +72,9 @@ func (c *change) addRows(after *api.PatchedWedding, chosen []string) {
 			asked: optional || slices.Contains(after.Asked, r.ID), chosen: slices.Contains(chosen, r.ID), required: !optional,
 			unreached: slices.Contains(after.Unreached, r.ID),
 		}
-		at := slices.IndexFunc(after.Review, func(own wedding.ReviewRow) bool { return own.Participant == r.ID })
+		at := slices.IndexFunc(after.Review, func(own editing.ReviewRow) bool { return own.Participant == r.ID })
 		switch {
-		case at >= 0 && r.Kind == wedding.KindParticipant:
+		case at >= 0 && r.Kind == tracking.KindParticipant:
 			row.ReviewRow = after.Review[at]
 		case row.asked:
 			row.Told = slices.ContainsFunc(after.Messages, func(m api.PreviewedMessage) bool { return methodOf(&r, &m) != nil })
@@ -87,7 +89,7 @@ func (c *change) addRows(after *api.PatchedWedding, chosen []string) {
 }
 
 // methodOf returns the row's contact method that a message goes to, or nil.
-func methodOf(r *wedding.Row, m *api.PreviewedMessage) *wedding.Method {
+func methodOf(r *messaging.Row, m *api.PreviewedMessage) *tracking.Method {
 	for i, own := range r.Methods {
 		if own.Integration == m.Integration && own.To == m.Recipient {
 			return &r.Methods[i]

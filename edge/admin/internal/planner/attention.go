@@ -3,7 +3,8 @@ package planner
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -26,16 +27,16 @@ type shortList struct {
 }
 
 // findWaiting completes the lists of the home page. A checked wedding of the week needs the planner with all of its findings.
-func (x *weddingList) findWaiting(v *site.Visit, week []*wedding.Readiness) (err error) {
+func (x *weddingList) findWaiting(v *site.Visit, week []*readiness.Readiness) (err error) {
 	for i, r := range x.attention.Items {
-		if at := slices.IndexFunc(week, func(other *wedding.Readiness) bool { return other.ID == r.ID && other.MovedFrom == "" }); at >= 0 {
+		if at := slices.IndexFunc(week, func(other *readiness.Readiness) bool { return other.ID == r.ID && other.MovedFrom == "" }); at >= 0 {
 			x.attention.Items[i] = week[at]
 		}
 	}
 	if x.undated, err = shortListOf(v, api.WeddingsSought{Undated: true}); err != nil {
 		return err
 	}
-	x.undated.weddings = slices.DeleteFunc(x.undated.weddings, func(w api.Wedding) bool { return w.Status == wedding.Cancelled })
+	x.undated.weddings = slices.DeleteFunc(x.undated.weddings, func(w api.Wedding) bool { return w.Status == facts.Cancelled })
 	x.drafts, err = shortListOf(v, api.WeddingsSought{Drafted: true})
 	return err
 }
@@ -47,8 +48,8 @@ func shortListOf(v *site.Visit, sought api.WeddingsSought) (shortList, error) {
 }
 
 // listsConcerns reports whether a wedding's card in the list of days has its concerns. Long ranges leave them out.
-func (x *weddingList) listsConcerns(r *wedding.Readiness) bool {
-	above := slices.ContainsFunc(x.attention.Items, func(other *wedding.Readiness) bool { return other.ID == r.ID })
+func (x *weddingList) listsConcerns(r *readiness.Readiness) bool {
+	above := slices.ContainsFunc(x.attention.Items, func(other *readiness.Readiness) bool { return other.ID == r.ID })
 	return !above && (x.week() || x.search != "")
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -81,7 +82,7 @@ func postedChanges(v *site.Visit, x *weddingView) (changes api.WeddingChanges, e
 
 // zoneChange returns the value of a button that gives a wedding a time zone, and leaves its instants as they are.
 func zoneChange(zone string) string {
-	text, _ := json.Marshal(map[string]string{wedding.FactTimeZone: zone}) // text cannot fail
+	text, _ := json.Marshal(map[string]string{facts.TimeZone: zone}) // text cannot fail
 	return string(text)
 }
 
@@ -182,7 +183,7 @@ type formLine struct {
 // detailLines returns everything that the form can change, except the items.
 func (x *weddingView) detailLines() (all []formLine) {
 	details := append([]site.Pair{{Label: "Couple", Value: x.Couple}}, x.details()...)
-	for _, p := range append(details, site.Pair{Label: "Wedding", Value: x.inputs().Get(wedding.FactStatus)}) {
+	for _, p := range append(details, site.Pair{Label: "Wedding", Value: x.inputs().Get(facts.Status)}) {
 		all = append(all, formLine{p.Label, p.Label, []string{p.Value}})
 	}
 	return all
@@ -193,12 +194,12 @@ func (x *weddingView) lines() []formLine {
 	all := x.detailLines()
 	for _, item := range x.RunSheet.Items {
 		hasDetails := item.Duration > 0 || x.whoOf(&item.Item) != "Everybody" || item.Note+item.Place != ""
-		if item.ID != wedding.Ceremony || hasDetails {
+		if item.ID != facts.Ceremony || hasDetails {
 			who, pinned := cmp.Or(x.whoOf(&item.Item), "For information"), ""
-			if item.Time != "" && item.ID != wedding.Ceremony {
+			if item.Time != "" && item.ID != facts.Ceremony {
 				pinned = "pinned"
 			}
-			all = append(all, formLine{wedding.ItemPrefix + item.ID, item.Title, []string{x.hours(&item), who, item.Place, pinned, item.Note}})
+			all = append(all, formLine{facts.ItemPrefix + item.ID, item.Title, []string{x.hours(&item), who, item.Place, pinned, item.Note}})
 		}
 	}
 	return all
@@ -208,10 +209,10 @@ func (x *weddingView) lines() []formLine {
 func untoldItems(before, after *weddingView) (titles []string) {
 	forNobody := map[string]bool{}
 	for _, item := range slices.Concat(before.RunSheet.Items, after.RunSheet.Items) {
-		key := wedding.ItemPrefix + item.ID
+		key := facts.ItemPrefix + item.ID
 		suppliers, _, everybody := wedding.Audience(item.Item, before.rows)
 		if soFar, seen := forNobody[key]; soFar || !seen {
-			forNobody[key] = len(suppliers) == 0 && !everybody && item.ID != wedding.Ceremony
+			forNobody[key] = len(suppliers) == 0 && !everybody && item.ID != facts.Ceremony
 		}
 	}
 	isOther := func(l formLine) bool { return !forNobody[l.key] }

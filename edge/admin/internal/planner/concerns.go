@@ -6,7 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/record"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
 
@@ -15,28 +20,28 @@ type concern struct {
 	person
 	role, why, tone string
 	rank            int // the lowest comes first
-	unread          []wedding.Remark
+	unread          []answers.Remark
 }
 
 // concernsOf merges a wedding's findings about the same row or fact. Urgent ones come first, then doubts about
 // the whole wedding, and then the participants, so that failing systems cannot push the people to call off the list.
-func concernsOf(v *site.Visit, r *wedding.Readiness) (all []concern) {
+func concernsOf(v *site.Visit, r *readiness.Readiness) (all []concern) {
 	authored, rows := authoredConflicts(v, r), rowsBehind(v, r)
 	for i := range r.Problems {
 		f := &r.Problems[i]
 		c := concern{person: subjectOf(r, f), role: f.Role, why: findingWords(f), tone: "warn", rank: 2}
 		c.over = r.Day() != "" && r.Day() < v.Now().AddDate(0, 0, -1).Format(time.DateOnly)
 		switch {
-		case f.Kind == wedding.FindingVacancy:
+		case f.Kind == readiness.FindingVacancy:
 			c.name, c.role = site.Sentence(f.Role), ""
 		case f.Row == "":
 			c.name = subjectLabel(f.Kind, f.Subject)
-		case f.Kind == wedding.FindingFailing:
+		case f.Kind == readiness.FindingFailing:
 			c.tone = "bad"
-		case f.Kind != wedding.FindingDoubleBooked:
+		case f.Kind != readiness.FindingDoubleBooked:
 			c.tone = stateTone(f.State)
 		}
-		if f.Kind == wedding.FindingConflict {
+		if f.Kind == readiness.FindingConflict {
 			c.why = cmp.Or(authored[f.Subject], c.why)
 		}
 		if f.Row == "" && f.Subject == outboxSubject {
@@ -45,8 +50,8 @@ func concernsOf(v *site.Visit, r *wedding.Readiness) (all []concern) {
 		if isDamage(*f) {
 			c.why = f.Detail + " " + f.Remedy
 		}
-		fundamental := f.Kind == wedding.FindingMixed || f.Subject == wedding.FactStatus || isStart(f.Subject)
-		if f.RowKind == wedding.KindParticipant {
+		fundamental := f.Kind == readiness.FindingMixed || f.Subject == facts.Status || isStart(f.Subject)
+		if f.RowKind == tracking.KindParticipant {
 			c.rank = 1
 		} else if f.Row == "" && fundamental {
 			c.rank = 0
@@ -80,44 +85,44 @@ func (c *concern) merge(other *concern) {
 }
 
 // urgentTone returns the tone of an urgent finding. A reply must be read, but may well be good news.
-func urgentTone(f *wedding.Finding) string {
-	if f.Kind == wedding.FindingReplied {
+func urgentTone(f *readiness.Finding) string {
+	if f.Kind == readiness.FindingReplied {
 		return "warn"
 	}
 	return "bad"
 }
 
 // subjectOf returns the subject of a finding's buttons.
-func subjectOf(r *wedding.Readiness, f *wedding.Finding) person {
+func subjectOf(r *readiness.Readiness, f *readiness.Finding) person {
 	return person{
 		wedding: r.ID, row: f.Row, kind: f.RowKind, name: site.PersonName(f.Subject, f.Row, f.RowKind), phone: f.Phone, state: f.State,
-		removed: f.Kind == wedding.FindingRemoved, misled: f.Kind == wedding.FindingTwin, couple: r.Couple,
+		removed: f.Kind == readiness.FindingRemoved, misled: f.Kind == readiness.FindingTwin, couple: r.Couple,
 	}
 }
 
 // isUrgent reports whether a finding may leave the wedding with a supplier too few or too many.
-func isUrgent(f *wedding.Finding) bool {
-	mayNotCome := f.Kind == wedding.FindingConflict && f.Reason == string(wedding.BookingCancelled) || f.Reason == wedding.ReasonReleased
+func isUrgent(f *readiness.Finding) bool {
+	mayNotCome := f.Kind == readiness.FindingConflict && f.Reason == string(tracking.BookingCancelled) || f.Reason == record.ReasonReleased
 	if calledOff(f.Subject, f.Detail) != "" || mayNotCome || isDamage(*f) {
 		return true
 	}
-	return slices.Contains([]string{wedding.FindingReplied, wedding.FindingDeclined, wedding.FindingTwin, wedding.FindingRemoved, wedding.FindingVacancy}, f.Kind)
+	return slices.Contains([]string{readiness.FindingReplied, readiness.FindingDeclined, readiness.FindingTwin, readiness.FindingRemoved, readiness.FindingVacancy}, f.Kind)
 }
 
 // isDamage reports whether a finding says that the whole wedding cannot be read.
-func isDamage(f wedding.Finding) bool {
-	return f.Kind == wedding.FindingUnreadable && f.Subject == "wedding"
+func isDamage(f readiness.Finding) bool {
+	return f.Kind == readiness.FindingUnreadable && f.Subject == "wedding"
 }
 
 // rowsBehind returns a wedding's rows by ID, if its findings do not say enough about them.
-func rowsBehind(v *site.Visit, r *wedding.Readiness) map[string]*wedding.Row {
-	if !slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool {
-		return f.Kind == wedding.FindingReplied || f.Kind == wedding.FindingDeclined || f.RowKind == wedding.KindSystem
+func rowsBehind(v *site.Visit, r *readiness.Readiness) map[string]*messaging.Row {
+	if !slices.ContainsFunc(r.Problems, func(f readiness.Finding) bool {
+		return f.Kind == readiness.FindingReplied || f.Kind == readiness.FindingDeclined || f.RowKind == tracking.KindSystem
 	}) {
 		return nil
 	}
 	rows, _ := v.Recipients(v.Context(), r.ID) // without them, the list has the findings' words
-	all := map[string]*wedding.Row{}
+	all := map[string]*messaging.Row{}
 	for i := range rows.Items {
 		all[rows.Items[i].ID] = &rows.Items[i]
 	}
@@ -125,32 +130,32 @@ func rowsBehind(v *site.Visit, r *wedding.Readiness) map[string]*wedding.Row {
 }
 
 // complete adds a row's unread remarks, which replace the finding's quotation of them.
-func (c *concern) complete(f *wedding.Finding, row *wedding.Row) {
+func (c *concern) complete(f *readiness.Finding, row *messaging.Row) {
 	c.written, c.resendable, c.email = row.NeedsAttention, resendable(row), row.Email()
 	c.unread, _ = splitRemarks(row.Remarks)
 	switch {
-	case f.Kind == wedding.FindingReplied && len(c.unread) > 0:
+	case f.Kind == readiness.FindingReplied && len(c.unread) > 0:
 		c.why = ""
-	case f.Kind == wedding.FindingUnconfirmed && hasReplied(row):
+	case f.Kind == readiness.FindingUnconfirmed && hasReplied(row):
 		c.why = "Has written."
-	case f.Kind == wedding.FindingDeclined && row.Decline != nil && inRemarks(row, row.Decline):
+	case f.Kind == readiness.FindingDeclined && row.Decline != nil && inRemarks(row, row.Decline):
 		c.why = strings.Replace(c.why, " ("+row.Decline.Comment+")", "", 1)
 	}
 }
 
 // allClear reports whether everyone has confirmed, every supplier has an item, and nothing is urgent.
-func allClear(r *wedding.Readiness) bool {
+func allClear(r *readiness.Readiness) bool {
 	confirmed := r.People > 0 && r.Confirmed == r.People
-	return confirmed && r.Unassigned == 0 && !slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool { return isUrgent(&f) })
+	return confirmed && r.Unassigned == 0 && !slices.ContainsFunc(r.Problems, func(f readiness.Finding) bool { return isUrgent(&f) })
 }
 
 // needsLook reports whether a wedding has a concern other than an answer that is still to come.
-func needsLook(r *wedding.Readiness) bool {
-	return slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool { return f.NeedsPlanner() || f.Row == "" })
+func needsLook(r *readiness.Readiness) bool {
+	return slices.ContainsFunc(r.Problems, func(f readiness.Finding) bool { return f.NeedsPlanner() || f.Row == "" })
 }
 
 // firstDayWords says when work begins, if that is before the wedding day.
-func firstDayWords(r *wedding.Readiness) string {
+func firstDayWords(r *readiness.Readiness) string {
 	if r.FirstDay == "" {
 		return ""
 	}

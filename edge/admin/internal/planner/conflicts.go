@@ -8,6 +8,8 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -34,7 +36,7 @@ func (h *Handler) dismissConflict(v *site.Visit) (templ.Component, error) {
 		}
 	}
 	return settled(cmp.Or(map[string]string{
-		"problem": "Problem dismissed.", "warning": "Warning dismissed. It returns if the times change.", wedding.Disputed: "Proposal dismissed. Nothing has changed.",
+		"problem": "Problem dismissed.", "warning": "Warning dismissed. It returns if the times change.", facts.Disputed: "Proposal dismissed. Nothing has changed.",
 	}[v.PostFormValue("kind")], "Conflict dismissed. The current value stays."), err)
 }
 
@@ -47,40 +49,40 @@ func settled(result string, err error) (templ.Component, error) {
 
 // decisions groups the conflicts by the button that settles them: values that were proposed together are accepted together.
 // Cancellations and moves come first.
-func (x *weddingView) decisions() (all [][]wedding.Conflict) {
+func (x *weddingView) decisions() (all [][]facts.Conflict) {
 	conflicts := slices.Clone(x.Conflicts)
-	lastToFirst := []string{wedding.FactPlace, wedding.FactEnd, wedding.FactDate, wedding.FactStart, wedding.FactStatus}
-	slices.SortStableFunc(conflicts, func(a, b wedding.Conflict) int {
+	lastToFirst := []string{facts.Place, facts.End, facts.Date, facts.Start, facts.Status}
+	slices.SortStableFunc(conflicts, func(a, b facts.Conflict) int {
 		return slices.Index(lastToFirst, b.Fact) - slices.Index(lastToFirst, a.Fact)
 	})
 	for _, c := range conflicts {
-		if at := slices.IndexFunc(all, func(group []wedding.Conflict) bool {
-			return c.Kind == wedding.Disputed && group[0].Kind == wedding.Disputed && group[0].At.Equal(c.At)
+		if at := slices.IndexFunc(all, func(group []facts.Conflict) bool {
+			return c.Kind == facts.Disputed && group[0].Kind == facts.Disputed && group[0].At.Equal(c.At)
 		}); at >= 0 {
 			all[at] = append(all[at], c)
 		} else {
-			all = append(all, []wedding.Conflict{c})
+			all = append(all, []facts.Conflict{c})
 		}
 	}
 	return all
 }
 
 // dismissable reports whether a problem can be dismissed. The API would dismiss a conflict about the same fact instead.
-func (x *weddingView) dismissable(p *wedding.Problem) bool {
+func (x *weddingView) dismissable(p *facts.Problem) bool {
 	if calledOff(p.Fact, p.Detail) != "" { // the warning must still be there on the wedding day
 		return false
 	}
-	return !slices.ContainsFunc(x.Conflicts, func(c wedding.Conflict) bool { return c.Fact == p.Fact })
+	return !slices.ContainsFunc(x.Conflicts, func(c facts.Conflict) bool { return c.Fact == p.Fact })
 }
 
 // dateUnlikely reports whether the wedding's date looks like a typing error.
 func (x *weddingView) dateUnlikely() bool {
-	return slices.ContainsFunc(x.Problems, func(p wedding.Problem) bool { return p.Kind == wedding.ProblemDate })
+	return slices.ContainsFunc(x.Problems, func(p facts.Problem) bool { return p.Kind == facts.ProblemDate })
 }
 
 // authoredConflicts describes a wedding's proposals and its suppliers' changes by fact, for the list of weddings.
-func authoredConflicts(v *site.Visit, r *wedding.Readiness) map[string]string {
-	if !slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool { return f.Kind == wedding.FindingConflict }) {
+func authoredConflicts(v *site.Visit, r *readiness.Readiness) map[string]string {
+	if !slices.ContainsFunc(r.Problems, func(f readiness.Finding) bool { return f.Kind == readiness.FindingConflict }) {
 		return nil
 	}
 	x, err := readWedding(v, r.ID)
@@ -90,7 +92,7 @@ func authoredConflicts(v *site.Visit, r *wedding.Readiness) map[string]string {
 	x.nameSystems(v)
 	words := map[string]string{}
 	for i := range x.Conflicts {
-		if c := &x.Conflicts[i]; c.Kind == wedding.Disputed || c.Participant != "" {
+		if c := &x.Conflicts[i]; c.Kind == facts.Disputed || c.Participant != "" {
 			words[c.Fact] = x.conflict(c)
 		}
 	}
@@ -98,52 +100,52 @@ func authoredConflicts(v *site.Visit, r *wedding.Readiness) map[string]string {
 }
 
 // author says who has made or proposed a conflict's change.
-func (x *weddingView) author(c *wedding.Conflict) string {
+func (x *weddingView) author(c *facts.Conflict) string {
 	switch {
 	case c.Participant != "":
 		return cmp.Or(x.participantName(c.Participant), "A former supplier")
-	case c.Kind == wedding.Disputed:
+	case c.Kind == facts.Disputed:
 		return site.Sentence(x.source(c.OtherSource))
 	}
 	return site.Sentence(x.source(c.Source))
 }
 
 // conflict describes a conflict.
-func (x *weddingView) conflict(c *wedding.Conflict) string {
+func (x *weddingView) conflict(c *facts.Conflict) string {
 	value, other := x.value(c.Fact, c.Value, c.OtherValue), x.value(c.Fact, c.OtherValue, c.Value)
 	switch {
-	case c.Kind == wedding.OverCapacity:
+	case c.Kind == facts.OverCapacity:
 		return "There are " + value + " guests, but the venue has room for " + other + "."
-	case c.Kind == wedding.Contradicts:
+	case c.Kind == facts.Contradicts:
 		return "It is " + c.Value + " according to " + x.source(c.Source) + ", but " + c.OtherValue + " in the schedule from " + x.source(c.OtherSource) +
 			". Suppliers are told the first. Please check the other times."
-	case c.Kind == wedding.Disputed:
+	case c.Kind == facts.Disputed:
 		return x.author(c) + " proposes " + proposalWords(c, value, other) + "."
-	case c.Fact == wedding.FactStatus && c.Value == wedding.Cancelled:
+	case c.Fact == facts.Status && c.Value == facts.Cancelled:
 		return x.author(c) + " has cancelled the wedding."
-	case c.Fact == wedding.FactStatus:
+	case c.Fact == facts.Status:
 		return x.author(c) + " has reinstated the wedding, which was cancelled."
-	case c.Participant != "" && strings.HasPrefix(c.Fact, wedding.BookingPrefix) && c.Value == wedding.Cancelled:
+	case c.Participant != "" && strings.HasPrefix(c.Fact, facts.BookingPrefix) && c.Value == facts.Cancelled:
 		return x.author(c) + " may not be coming: one booking is cancelled, but another still stands. Please ask."
 	case c.Participant != "" && isStart(c.Fact):
 		return x.author(c) + " has moved the wedding from " + other + " to " + value + "."
-	case c.Fact == wedding.FactSchedule:
+	case c.Fact == facts.Schedule:
 		return "The schedule from " + x.source(c.Source) + " differs from the one from " + x.source(c.OtherSource) + "."
 	}
 	return "It is " + value + " according to " + x.source(c.Source) + ", but " + other + " according to " + x.source(c.OtherSource) + "."
 }
 
-func isStart(fact string) bool { return fact == wedding.FactStart || fact == wedding.FactDate }
+func isStart(fact string) bool { return fact == facts.Start || fact == facts.Date }
 
-func proposalWords(c *wedding.Conflict, current, proposed string) string {
+func proposalWords(c *facts.Conflict, current, proposed string) string {
 	switch {
-	case c.Fact == wedding.FactStatus && c.OtherValue == wedding.Cancelled:
+	case c.Fact == facts.Status && c.OtherValue == facts.Cancelled:
 		return "to cancel the wedding"
-	case c.Fact == wedding.FactStatus:
+	case c.Fact == facts.Status:
 		return "to reinstate the wedding"
-	case c.Fact == wedding.FactSchedule:
+	case c.Fact == facts.Schedule:
 		return "a new schedule"
-	case proposed == "" && strings.HasPrefix(c.Fact, wedding.ItemPrefix):
+	case proposed == "" && strings.HasPrefix(c.Fact, facts.ItemPrefix):
 		return "to remove " + cmp.Or(current, "an item")
 	case current == "":
 		return proposed
@@ -152,38 +154,38 @@ func proposalWords(c *wedding.Conflict, current, proposed string) string {
 }
 
 // outcome says what a conflict's first button does, or returns "" if it can only be dismissed.
-func (x *weddingView) outcome(c *wedding.Conflict) string {
+func (x *weddingView) outcome(c *facts.Conflict) string {
 	switch {
-	case c.Kind == wedding.Disputed:
+	case c.Kind == facts.Disputed:
 		return "Nothing has changed yet. If you accept, everyone is told."
-	case c.Kind != wedding.Overwritten:
+	case c.Kind != facts.Overwritten:
 		return ""
-	case c.Fact == wedding.FactStatus && c.Value == wedding.Cancelled:
+	case c.Fact == facts.Status && c.Value == facts.Cancelled:
 		return "Undo tells everyone that the wedding takes place."
-	case c.Fact == wedding.FactStatus:
+	case c.Fact == facts.Status:
 		return "Undo tells everyone that the wedding is cancelled."
-	case c.Fact == wedding.FactSchedule:
+	case c.Fact == facts.Schedule:
 		return "Undo restores the earlier schedule and tells everyone."
-	case strings.HasPrefix(c.Fact, wedding.BookingPrefix):
+	case strings.HasPrefix(c.Fact, facts.BookingPrefix):
 		return "Undo marks the booking as " + c.OtherValue + " and tells the supplier."
 	}
 	return "Undo restores " + x.value(c.Fact, c.OtherValue, c.Value) + " and tells everyone."
 }
 
 // problemWords describes a problem and its remedy.
-func (x *weddingView) problemWords(p *wedding.Problem) string {
+func (x *weddingView) problemWords(p *facts.Problem) string {
 	switch p.Kind {
-	case wedding.ProblemDate:
+	case facts.ProblemDate:
 		how := " is many years ahead."
 		if momentOf(x.Start).Before(p.At) {
 			how = " was already in the past when it was entered."
 		}
 		return longDay(x.Start) + how + " Correct the date, or dismiss this if it is right."
-	case wedding.ProblemLimit:
+	case facts.ProblemLimit:
 		return limitWords(p.Fact) + " Pass the details on yourself, and tell your administrator."
-	case wedding.ProblemVacancy:
+	case facts.ProblemVacancy:
 		return vacancyWords + " Add a supplier, or dismiss this if none is needed."
-	case wedding.ProblemMixed:
+	case facts.ProblemMixed:
 		return mixedWords + " Suppliers may have been sent the other wedding’s details. Check the details and the suppliers, and ask everyone again."
 	}
 	if p.Fact == outboxSubject {
@@ -209,22 +211,22 @@ func limitWords(subject string) string {
 
 // subjectLabel names the subject of a problem or a finding that is not a person or a system.
 func subjectLabel(kind, subject string) string {
-	labels := map[string]string{wedding.ProblemLimit: "Limit reached", wedding.ProblemMixed: "Possible mix-up", wedding.FindingNobody: "Suppliers"}
+	labels := map[string]string{facts.ProblemLimit: "Limit reached", facts.ProblemMixed: "Possible mix-up", readiness.FindingNobody: "Suppliers"}
 	return cmp.Or(labels[kind], factLabel(subject))
 }
 
 // problemLabel returns the subject of a problem. It names a booking after its supplier, and a vacancy after its role.
-func (x *weddingView) problemLabel(p *wedding.Problem) string {
+func (x *weddingView) problemLabel(p *facts.Problem) string {
 	switch p.Kind {
-	case wedding.ProblemUnreadable:
+	case facts.ProblemUnreadable:
 		return x.label(p.Fact)
-	case wedding.ProblemVacancy:
+	case facts.ProblemVacancy:
 		return site.Sentence(p.Role)
 	}
 	return subjectLabel(p.Kind, p.Fact)
 }
 
 // movedWords says where a wedding has moved that is listed under its former date.
-func movedWords(r *wedding.Readiness) string {
+func movedWords(r *readiness.Readiness) string {
 	return "to " + site.JoinWords(", ", longDay(r.Start), timeOfDay(r.Start))
 }

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
@@ -91,7 +91,7 @@ func factProblems(v *site.Visit, x *weddingView) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if x.technical && (p.Kind == wedding.ProblemUnreadable || p.Kind == wedding.ProblemLimit) {
+			if x.technical && (p.Kind == facts.ProblemUnreadable || p.Kind == facts.ProblemLimit) {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 6, "<p class=\"help\">")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
@@ -119,7 +119,7 @@ func factProblems(v *site.Visit, x *weddingView) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				if p.Kind == wedding.ProblemVacancy {
+				if p.Kind == facts.ProblemVacancy {
 					templ_7745c5c3_Err = fillButton(x, p.Role).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
@@ -260,7 +260,7 @@ func callOffBanner(v *site.Visit, x *weddingView) templ.Component {
 }
 
 // conflictBanner shows one conflict, or the values that were proposed together.
-func conflictBanner(v *site.Visit, x *weddingView, group []wedding.Conflict) templ.Component {
+func conflictBanner(v *site.Visit, x *weddingView, group []facts.Conflict) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -334,7 +334,7 @@ func conflictBanner(v *site.Visit, x *weddingView, group []wedding.Conflict) tem
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if c.Kind == wedding.Disputed && c.Fact == wedding.FactSchedule {
+			if c.Kind == facts.Disputed && c.Fact == facts.Schedule {
 				templ_7745c5c3_Err = pairs(x.entries([]byte(c.OtherValue))).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
@@ -369,7 +369,7 @@ func conflictBanner(v *site.Visit, x *weddingView, group []wedding.Conflict) tem
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if action := (map[string]string{wedding.Overwritten: "undo", wedding.Disputed: "accept"})[first.Kind]; action != "" {
+			if action := (map[string]string{facts.Overwritten: "undo", facts.Disputed: "accept"})[first.Kind]; action != "" {
 				templ_7745c5c3_Var17 := templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 					templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 					templ_7745c5c3_Buffer, templ_7745c5c3_IsBuffer := templruntime.GetBuffer(templ_7745c5c3_W)

@@ -5,7 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/record"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // deliveredValue is a value that a person or a system has.
@@ -18,23 +21,23 @@ type deliveredValue struct {
 
 // delivered returns the main values that a row has, and every value that it lacks. A person who has answered knows the
 // current values, even if no message has arrived.
-func (x *weddingView) delivered(r *wedding.Row) (all []deliveredValue) {
-	facts := []string{wedding.FactStart, wedding.FactPlace}
+func (x *weddingView) delivered(r *messaging.Row) (all []deliveredValue) {
+	names := []string{facts.Start, facts.Place}
 	for _, fact := range r.Missing {
-		if fact != wedding.FactDate && !slices.Contains(facts, fact) {
-			facts = append(facts, fact)
+		if fact != facts.Date && !slices.Contains(names, fact) {
+			names = append(names, fact)
 		}
 	}
-	if x.Status == wedding.Cancelled && !slices.Contains(facts, wedding.FactStatus) {
-		facts = append(facts, wedding.FactStatus)
+	if x.Status == facts.Cancelled && !slices.Contains(names, facts.Status) {
+		names = append(names, facts.Status)
 	}
-	if len(r.Holds) == 0 && r.Answer == nil && r.State != wedding.Delivered { // a row holds no value of a cleared fact
+	if len(r.Holds) == 0 && r.Answer == nil && r.State != tracking.Delivered { // a row holds no value of a cleared fact
 		return nil
 	}
-	for _, fact := range facts {
+	for _, fact := range names {
 		value, now := r.Holds[fact], x.current(fact)
-		if fact == wedding.FactStart {
-			value = cmp.Or(value, r.Holds[wedding.FactDate])
+		if fact == facts.Start {
+			value = cmp.Or(value, r.Holds[facts.Date])
 		}
 		if r.Answer != nil {
 			value = now
@@ -43,8 +46,8 @@ func (x *weddingView) delivered(r *wedding.Row) (all []deliveredValue) {
 		if value == "" && x.cleared(fact) != "" && !slices.Contains(r.Missing, fact) {
 			h.value = h.now
 		}
-		differs := value != "" && now != "" && !wedding.Same(fact, value, now)
-		h.outdated, h.edited = slices.Contains(r.Missing, fact) || differs, r.Reason == wedding.ReasonEdited
+		differs := value != "" && now != "" && !facts.Same(fact, value, now)
+		h.outdated, h.edited = slices.Contains(r.Missing, fact) || differs, r.Reason == record.ReasonEdited
 		if h.outdated || value != "" || h.value != "" {
 			all = append(all, h)
 		}
@@ -53,6 +56,6 @@ func (x *weddingView) delivered(r *wedding.Row) (all []deliveredValue) {
 }
 
 // outdated returns the values that a row lacks.
-func (x *weddingView) outdated(r *wedding.Row) []deliveredValue {
+func (x *weddingView) outdated(r *messaging.Row) []deliveredValue {
 	return slices.DeleteFunc(x.delivered(r), func(h deliveredValue) bool { return !h.outdated })
 }

@@ -10,7 +10,9 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/editing"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -44,7 +46,7 @@ func asJSON(do func(*site.Visit) (*draftState, error)) func(http.ResponseWriter,
 
 // draftState is a draft as the script shows it.
 type draftState struct {
-	*wedding.DraftView
+	*editing.DraftView
 	Inputs    map[string]string `json:"inputs"`
 	Conflicts []draftConflict   `json:"conflicts,omitempty"`
 	Suppliers []draftSupplier   `json:"suppliers,omitempty"`
@@ -67,7 +69,7 @@ type draftSupplier struct {
 
 // draftConflict is a conflict in words, with the wedding's inputs or its item.
 type draftConflict struct {
-	wedding.DraftConflict
+	editing.DraftConflict
 	Text   string            `json:"text"`
 	Inputs map[string]string `json:"inputs,omitempty"`
 }
@@ -88,17 +90,17 @@ func currentDraft(v *site.Visit, x *weddingView) (*draftState, error) {
 	return draftStateOf(v, x, d)
 }
 
-func draftStateOf(v *site.Visit, x *weddingView, d *wedding.DraftView) (*draftState, error) {
+func draftStateOf(v *site.Visit, x *weddingView, d *editing.DraftView) (*draftState, error) {
 	state := &draftState{DraftView: d, Inputs: map[string]string{}}
 	for name, values := range x.inputsWith(d.Facts) {
-		if name != clockInput && name != wedding.FactStatus { // the ceremony's row and the wedding's menu have them
+		if name != clockInput && name != facts.Status { // the ceremony's row and the wedding's menu have them
 			state.Inputs[name] = values[0]
 		}
 	}
 	for _, r := range x.suppliers() {
 		state.Suppliers = append(state.Suppliers, draftSupplier{r.ID, site.PersonName(r.Name, r.ID, r.Kind), r.Role})
 	}
-	slices.SortFunc(state.Suppliers, func(a, b draftSupplier) int { return strings.Compare(wedding.Fold(a.Name), wedding.Fold(b.Name)) })
+	slices.SortFunc(state.Suppliers, func(a, b draftSupplier) int { return strings.Compare(facts.Fold(a.Name), facts.Fold(b.Name)) })
 	for _, c := range d.Conflicts {
 		state.Conflicts = append(state.Conflicts, x.draftConflict(c, d))
 	}
@@ -108,20 +110,20 @@ func draftStateOf(v *site.Visit, x *weddingView, d *wedding.DraftView) (*draftSt
 	return state, err
 }
 
-func (x *weddingView) draftConflict(c wedding.DraftConflict, d *wedding.DraftView) draftConflict {
+func (x *weddingView) draftConflict(c editing.DraftConflict, d *editing.DraftView) draftConflict {
 	const since = " in the wedding since the draft changed it."
-	id, isItem := strings.CutPrefix(c.Fact, wedding.ItemPrefix)
+	id, isItem := strings.CutPrefix(c.Fact, facts.ItemPrefix)
 	switch {
 	case isItem && c.Item != nil:
 		now := site.JoinWords(" · ", c.Item.Time, lengthWords(c.Item.Duration), x.whoOf(&c.Item.Item), c.Item.Place, c.Item.Note)
 		return draftConflict{DraftConflict: c, Text: "“" + c.Item.Title + "” has changed" + since + " It is now " + now + "."}
 	case isItem:
-		at := slices.IndexFunc(d.Items, func(item wedding.DraftItem) bool { return item.ID == id })
+		at := slices.IndexFunc(d.Items, func(item runsheet.DraftItem) bool { return item.ID == id })
 		return draftConflict{DraftConflict: c, Text: "“" + d.Items[at].Title + "” has been removed" + since}
 	}
 	current, label := x.inputs(), "“"+factLabel(c.Fact)+"”"
 	inputs := map[string]string{c.Fact: current.Get(c.Fact)}
-	if c.Fact == wedding.FactStart {
+	if c.Fact == facts.Start {
 		label, inputs[clockInput] = "The date or the ceremony’s time", current.Get(clockInput)
 	}
 	words := func(value string) string { return cmp.Or(x.value(c.Fact, value, ""), "empty") }
@@ -132,7 +134,7 @@ func (x *weddingView) draftConflict(c wedding.DraftConflict, d *wedding.DraftVie
 // saveDraft saves what the script sends. If a detail is wrong, it keeps the draft's details, so that the items are saved all the same.
 func saveDraft(v *site.Visit, x *weddingView) (*draftState, error) {
 	var sent struct {
-		wedding.DraftEdit
+		editing.DraftEdit
 		Inputs map[string]string `json:"inputs"`
 	}
 	if err := json.NewDecoder(v.Body).Decode(&sent); err != nil {
@@ -146,12 +148,12 @@ func saveDraft(v *site.Visit, x *weddingView) (*draftState, error) {
 	for name, text := range sent.Inputs {
 		form.Set(name, text)
 	}
-	if at := slices.IndexFunc(sent.Items, func(item wedding.DraftItem) bool { return item.ID == wedding.Ceremony }); at >= 0 {
+	if at := slices.IndexFunc(sent.Items, func(item runsheet.DraftItem) bool { return item.ID == facts.Ceremony }); at >= 0 {
 		form.Set(clockInput, sent.Items[at].Time)
 		sent.Items[at].Time = ""
 	}
 	emptied := x.followVenue(form, x.inputsWith(old.Facts))
-	var d *wedding.DraftView
+	var d *editing.DraftView
 	if sent.Facts, err = readChanges(v, x, form); err == nil {
 		d, err = v.SaveDraft(v.Context(), x.ID, sent.DraftEdit)
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -24,18 +24,18 @@ const clockInput = "time"
 // editedFacts returns the facts that have one input each.
 func editedFacts() []*fact.Declaration {
 	return slices.DeleteFunc(slices.Clone(fact.All()), func(d *fact.Declaration) bool {
-		hasOwnField := d.Name == wedding.FactStart || d.Name == wedding.FactCouple
+		hasOwnField := d.Name == facts.Start || d.Name == facts.Couple
 		return d.Help == "" || d.Type == fact.List || hasOwnField
 	})
 }
 
 // inputs returns a form's values for the wedding.
 func (x *weddingView) inputs() url.Values {
-	all := url.Values{wedding.FactCouple: {x.Couple}, wedding.FactStatus: {x.Status}}
-	if x.Postponed && x.Status != wedding.Cancelled {
-		all.Set(wedding.FactStatus, wedding.Postponed)
+	all := url.Values{facts.Couple: {x.Couple}, facts.Status: {x.Status}}
+	if x.Postponed && x.Status != facts.Cancelled {
+		all.Set(facts.Status, facts.Postponed)
 	}
-	setInput(all, wedding.FactStart, x.Start)
+	setInput(all, facts.Start, x.Start)
 	for _, d := range editedFacts() {
 		setInput(all, d.Name, x.current(d.Name))
 	}
@@ -45,7 +45,7 @@ func (x *weddingView) inputs() url.Values {
 // inputsWith returns the form's inputs with some changes applied.
 func (x *weddingView) inputsWith(changes map[string]json.RawMessage) url.Values {
 	all := x.inputs()
-	if changes[wedding.FactPlace] != nil {
+	if changes[facts.Place] != nil {
 		for _, name := range venueDetails() {
 			all.Set(name, "")
 		}
@@ -59,7 +59,7 @@ func (x *weddingView) inputsWith(changes map[string]json.RawMessage) url.Values 
 // venueDetails returns the facts that a new venue drops, such as its address.
 func venueDetails() (names []string) {
 	for _, d := range fact.All() {
-		if d.Within == wedding.FactPlace {
+		if d.Within == facts.Place {
 			names = append(names, d.Name)
 		}
 	}
@@ -69,14 +69,14 @@ func venueDetails() (names []string) {
 // followVenue empties the venue's details in a form that leaves the wedding's venue, and restores them in one that returns to it.
 // Details that the planner has typed stay. shown has the form's previous values. It returns the names of the emptied inputs.
 func (x *weddingView) followVenue(form, shown url.Values) (emptied []string) {
-	venue := x.current(wedding.FactPlace)
-	if venue == "" || !form.Has(wedding.FactPlace) {
+	venue := x.current(facts.Place)
+	if venue == "" || !form.Has(facts.Place) {
 		return nil
 	}
 	has := func(values url.Values, name string) bool {
 		return strings.TrimSpace(values.Get(name)) == strings.TrimSpace(x.current(name))
 	}
-	wasThere, isThere := has(shown, wedding.FactPlace), has(form, wedding.FactPlace)
+	wasThere, isThere := has(shown, facts.Place), has(form, facts.Place)
 	for _, name := range venueDetails() {
 		untouched := !form.Has(name) || has(form, name)
 		switch {
@@ -93,7 +93,7 @@ func (x *weddingView) followVenue(form, shown url.Values) (emptied []string) {
 
 func setInput(all url.Values, name, value string) {
 	switch d, _ := fact.Named(name); {
-	case name == wedding.FactStart:
+	case name == facts.Start:
 		day, _, _ := strings.Cut(value, "T")
 		all.Set(name, day)
 		all.Set(clockInput, timeOfDay(value))
@@ -121,18 +121,18 @@ func readChanges(v *site.Visit, x *weddingView, form url.Values) (api.WeddingCha
 			e.inputs[name], e.edited[name] = form[name], true
 		}
 	}
-	if e.edited[wedding.FactStart] && e.text(clockInput) == "" { // the schedule of a postponed wedding gets its times back
+	if e.edited[facts.Start] && e.text(clockInput) == "" { // the schedule of a postponed wedding gets its times back
 		e.inputs.Set(clockInput, timeOfDay(x.PostponedFrom))
 	}
-	if e.text(clockInput) != "" && e.zone() == nil && e.text(wedding.FactTimeZone) == "" {
+	if e.text(clockInput) != "" && e.zone() == nil && e.text(facts.TimeZone) == "" {
 		setup, _ := v.Setup(v.Context()) // without it, the planner is asked for the zone
-		e.inputs.Set(wedding.FactTimeZone, setup.TimeZone)
-		e.edited[wedding.FactTimeZone] = setup.TimeZone != ""
+		e.inputs.Set(facts.TimeZone, setup.TimeZone)
+		e.edited[facts.TimeZone] = setup.TimeZone != ""
 	}
-	if e.text(wedding.FactCouple) == "" && (e.edited[wedding.FactCouple] || x.ID == "") {
-		e.refuse(wedding.FactCouple, "enter the couple’s names")
-	} else if e.edited[wedding.FactCouple] {
-		e.set(wedding.FactCouple, e.text(wedding.FactCouple))
+	if e.text(facts.Couple) == "" && (e.edited[facts.Couple] || x.ID == "") {
+		e.refuse(facts.Couple, "enter the couple’s names")
+	} else if e.edited[facts.Couple] {
+		e.set(facts.Couple, e.text(facts.Couple))
 	}
 	e.readFacts(e.readStart())
 	if len(e.wrong) > 0 {
@@ -157,29 +157,29 @@ func (e *edit) set(name string, value any) {
 
 // readStart reads the status and the start, and reports whether the start moves. A wedding that is postponed to a date only moves.
 func (e *edit) readStart() (moved bool) {
-	postponed := e.text(wedding.FactStatus) == wedding.Postponed
-	hasNewDate := e.edited[wedding.FactStart] && e.text(wedding.FactStart) != ""
-	if e.edited[wedding.FactStatus] && (!postponed || !hasNewDate) {
-		if e.set(wedding.FactStatus, e.text(wedding.FactStatus)); postponed {
+	postponed := e.text(facts.Status) == facts.Postponed
+	hasNewDate := e.edited[facts.Start] && e.text(facts.Start) != ""
+	if e.edited[facts.Status] && (!postponed || !hasNewDate) {
+		if e.set(facts.Status, e.text(facts.Status)); postponed {
 			return false
 		}
 	}
-	dateRemoved := e.edited[wedding.FactStart] && !hasNewDate
-	switch moved = e.edited[wedding.FactStart] || e.edited[clockInput] || e.edited[wedding.FactTimeZone]; {
+	dateRemoved := e.edited[facts.Start] && !hasNewDate
+	switch moved = e.edited[facts.Start] || e.edited[clockInput] || e.edited[facts.TimeZone]; {
 	case !moved:
 	case e.text(clockInput) == "" || dateRemoved:
-		e.set(wedding.FactStart, e.text(wedding.FactStart))
+		e.set(facts.Start, e.text(facts.Start))
 	default:
-		e.set(wedding.FactStart, e.moment(clockInput))
+		e.set(facts.Start, e.moment(clockInput))
 	}
 	return moved
 }
 
 // readFacts reads the other details. It repeats those that a new start or venue would otherwise change, because the form shows them.
 func (e *edit) readFacts(moved bool) {
-	dated := e.text(wedding.FactStart) != ""
+	dated := e.text(facts.Start) != ""
 	for _, d := range editedFacts() {
-		followsStart := moved && dated && (d.Name != wedding.FactEnd || e.edited[wedding.FactTimeZone])
+		followsStart := moved && dated && (d.Name != facts.End || e.edited[facts.TimeZone])
 		withinNewVenue := d.Within != "" && e.edited[d.Within] && e.text(d.Within) != ""
 		switch text := e.text(d.Name); {
 		case d.Type == fact.Time && text != "" && (e.edited[d.Name] || followsStart):
@@ -199,20 +199,20 @@ func (e *edit) readFacts(moved bool) {
 
 // zone returns the time zone in the form, or else the offset of the wedding's start. It may be nil.
 func (e *edit) zone() *time.Location {
-	if start := momentOf(e.x.Start); e.text(wedding.FactTimeZone) == "" && !start.IsZero() && !start.AllDay {
+	if start := momentOf(e.x.Start); e.text(facts.TimeZone) == "" && !start.IsZero() && !start.AllDay {
 		return start.Location()
 	}
-	return fact.Location(e.text(wedding.FactTimeZone))
+	return fact.Location(e.text(facts.TimeZone))
 }
 
 // moment returns the time of day in an input as a time on the wedding day. An end before the start is on the next day.
 func (e *edit) moment(name string) string {
 	if e.zone() == nil {
-		e.refuse(wedding.FactTimeZone, "choose the wedding’s time zone, such as Europe/Berlin")
+		e.refuse(facts.TimeZone, "choose the wedding’s time zone, such as Europe/Berlin")
 		return ""
 	}
-	at, err := time.ParseInLocation("2006-01-02 15:04", e.text(wedding.FactStart)+" "+e.text(name), e.zone())
-	if name == wedding.FactEnd && e.text(name) <= cmp.Or(e.text(clockInput), "06:59") {
+	at, err := time.ParseInLocation("2006-01-02 15:04", e.text(facts.Start)+" "+e.text(name), e.zone())
+	if name == facts.End && e.text(name) <= cmp.Or(e.text(clockInput), "06:59") {
 		at = at.AddDate(0, 0, 1)
 	}
 	switch {

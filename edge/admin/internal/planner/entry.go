@@ -7,6 +7,7 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -41,10 +42,10 @@ func (*Handler) addWedding(v *site.Visit) (templ.Component, error) {
 	if err != nil {
 		return nil, err
 	}
-	if day := v.PostFormValue(wedding.FactStart); day != "" {
-		same, _, _ := v.FindWeddings(v.Context(), api.WeddingsSought{Name: v.PostFormValue(wedding.FactCouple), From: day, To: day}) // the API checks the date below
+	if day := v.PostFormValue(facts.Start); day != "" {
+		same, _, _ := v.FindWeddings(v.Context(), api.WeddingsSought{Name: v.PostFormValue(facts.Couple), From: day, To: day}) // the API checks the date below
 		if len(same) > 0 && same[0].ID != v.PathValue("id") {
-			return nil, site.WrongField(problem.FieldInvalid, wedding.FactCouple, same[0].Couple+" already have a wedding on that day; open it from the list, or add their surnames")
+			return nil, site.WrongField(problem.FieldInvalid, facts.Couple, same[0].Couple+" already have a wedding on that day; open it from the list, or add their surnames")
 		}
 	}
 	w, err := v.PatchWedding(v.Context(), v.PathValue("id"), api.WeddingPatch{Changes: changes, Together: true})
@@ -54,7 +55,7 @@ func (*Handler) addWedding(v *site.Visit) (templ.Component, error) {
 // chooseWedding returns the dialog that finds another wedding, or only its list while the planner types.
 func (*Handler) chooseWedding(v *site.Visit, x *weddingView) (templ.Component, error) {
 	merge, sought := v.PathValue("purpose") == "merge", api.WeddingsSought{Name: v.Trimmed("q"), Limit: 8}
-	if day := x.inputs().Get(wedding.FactStart); sought.Name == "" && merge {
+	if day := x.inputs().Get(facts.Start); sought.Name == "" && merge {
 		sought.From, sought.To = day, day
 		if duplicates, _ := v.Twins(v.Context(), x.ID); len(duplicates) > 0 && !strings.HasPrefix(duplicates[0].Start, day) { // after an error, the planner searches
 			sought = api.WeddingsSought{Name: duplicates[0].Couple, Limit: sought.Limit}

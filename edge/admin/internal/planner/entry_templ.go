@@ -14,7 +14,7 @@ import (
 	"strconv"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -129,11 +129,11 @@ func newWeddingDialog(id, zone string) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = site.TextField(wedding.FactPlace, "Venue", "", nil).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = site.TextField(facts.Place, "Venue", "", nil).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = site.ZoneField(wedding.FactTimeZone, zone, true).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = site.ZoneField(facts.TimeZone, zone, true).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -207,8 +207,8 @@ func weddingMenu(v *site.Visit, x *weddingView) templ.Component {
 				}
 				ctx = templ.InitializeContext(ctx)
 				if v.May(access.WeddingsWrite) {
-					if x.Status == wedding.Cancelled {
-						templ_7745c5c3_Err = previewButton(x, "status", wedding.Planned, "", "It takes place after all").Render(ctx, templ_7745c5c3_Buffer)
+					if x.Status == facts.Cancelled {
+						templ_7745c5c3_Err = previewButton(x, "status", facts.Planned, "", "It takes place after all").Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
@@ -236,7 +236,7 @@ func weddingMenu(v *site.Visit, x *weddingView) templ.Component {
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
-						templ_7745c5c3_Err = previewButton(x, "status", wedding.Cancelled, "", "Cancel the wedding").Render(ctx, templ_7745c5c3_Buffer)
+						templ_7745c5c3_Err = previewButton(x, "status", facts.Cancelled, "", "Cancel the wedding").Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
@@ -725,9 +725,9 @@ func postponeDialog(x *weddingView) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var35 string
-			templ_7745c5c3_Var35, templ_7745c5c3_Err = templruntime.NewAttributeExpression(wedding.FactStatus).Resolve(ctx)
+			templ_7745c5c3_Var35, templ_7745c5c3_Err = templruntime.NewAttributeExpression(facts.Status).Resolve(ctx)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/entry.templ`, Line: 127, Col: 48}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/entry.templ`, Line: 127, Col: 42}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var35)
 			if templ_7745c5c3_Err != nil {
@@ -738,9 +738,9 @@ func postponeDialog(x *weddingView) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var36 string
-			templ_7745c5c3_Var36, templ_7745c5c3_Err = templruntime.NewAttributeExpression(wedding.Postponed).Resolve(ctx)
+			templ_7745c5c3_Var36, templ_7745c5c3_Err = templruntime.NewAttributeExpression(facts.Postponed).Resolve(ctx)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/entry.templ`, Line: 127, Col: 76}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/entry.templ`, Line: 127, Col: 68}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var36)
 			if templ_7745c5c3_Err != nil {
@@ -750,7 +750,7 @@ func postponeDialog(x *weddingView) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = site.TextField(wedding.FactStart, "New date (optional)", "", templ.Attributes{"type": "date", "data-help": "Without one, suppliers are told that the new date will follow."}).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = site.TextField(facts.Start, "New date (optional)", "", templ.Attributes{"type": "date", "data-help": "Without one, suppliers are told that the new date will follow."}).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
@@ -35,9 +35,9 @@ func (x *weddingView) source(source string) string {
 		return "a user of your app"
 	case kind == "api" && (strings.HasPrefix(id, "coupleId=") || strings.HasPrefix(id, "weddingId=")):
 		return "the couple"
-	case kind == "api" && strings.HasPrefix(id, wedding.SupplierVar+"="):
-		return cmp.Or(x.participantName(strings.TrimPrefix(id, wedding.SupplierVar+"=")), "a supplier")
-	case kind == wedding.ImportSource:
+	case kind == "api" && strings.HasPrefix(id, facts.SupplierVar+"="):
+		return cmp.Or(x.participantName(strings.TrimPrefix(id, facts.SupplierVar+"=")), "a supplier")
+	case kind == facts.ImportSource:
 		return "an earlier calendar"
 	}
 	return "your team"
@@ -47,11 +47,11 @@ func (x *weddingView) source(source string) string {
 func (x *weddingView) change(c *api.ChangedFact) string {
 	label, before, after := x.label(c.Fact), x.value(c.Fact, c.Previous, c.Value), x.value(c.Fact, c.Value, c.Previous)
 	switch {
-	case c.Fact == wedding.FactSchedule:
+	case c.Fact == facts.Schedule:
 		return "Schedule changed"
-	case c.Fact == wedding.FactDelay, strings.HasPrefix(c.Fact, wedding.ItemPrefix):
+	case c.Fact == facts.Delay, strings.HasPrefix(c.Fact, facts.ItemPrefix):
 		return itemChange(c.Fact, c.Value, c.Previous)
-	case c.Fact == wedding.FactStatus && c.Value == wedding.Cancelled:
+	case c.Fact == facts.Status && c.Value == facts.Cancelled:
 		return "Wedding cancelled"
 	case isStart(c.Fact) && after == "":
 		return "Wedding postponed (was " + before + ")"
@@ -74,7 +74,7 @@ func (x *weddingView) revisions() (all [][]api.ChangedFact) {
 			all = append(all, []api.ChangedFact{c})
 		}
 	}
-	lastToFirst := []string{wedding.FactGuestCount, wedding.FactPlace, wedding.FactEnd, wedding.FactDate, wedding.FactStart, wedding.FactStatus, wedding.FactCouple}
+	lastToFirst := []string{facts.GuestCount, facts.Place, facts.End, facts.Date, facts.Start, facts.Status, facts.Couple}
 	for _, changes := range all {
 		slices.SortStableFunc(changes, func(a, b api.ChangedFact) int {
 			return slices.Index(lastToFirst, b.Fact) - slices.Index(lastToFirst, a.Fact)

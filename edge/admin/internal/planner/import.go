@@ -11,10 +11,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 const exportPath = "/admin/weddings.csv"
@@ -46,7 +46,7 @@ func (*Handler) importFile(v *site.Visit) (templ.Component, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := api.Import{
+	in := importer.Import{
 		File: f.file, Encoding: f.encoding, Sheet: f.sheet, Columns: f.columns, Answers: f.answers, Skip: f.skip, Step: "store", DryRun: f.action == "",
 		TimeZone: v.PostFormValue("timeZone"), Dates: v.PostFormValue("dates"), Checked: true,
 	}
@@ -64,14 +64,14 @@ const sendDetails = "send"
 type importedRow struct {
 	line     int
 	name     string
-	wedding  *api.ImportedRow
+	wedding  *importer.ImportedRow
 	reason   string
 	notes    []string
 	question string // the ID of the question that ticking the row answers
 }
 
 // importedRows returns the rows that change something or are left out, in the order of the file, and the notes about no such row.
-func importedRows(r *api.ImportReport) (all []importedRow, notes []string) {
+func importedRows(r *importer.ImportReport) (all []importedRow, notes []string) {
 	for _, w := range r.Weddings {
 		if len(w.Changes)+len(w.Kept)+len(w.Messages) > 0 {
 			all = append(all, importedRow{line: w.Line, name: cmp.Or(w.Couple, w.ID), wedding: w})
@@ -79,7 +79,7 @@ func importedRows(r *api.ImportReport) (all []importedRow, notes []string) {
 	}
 	doubted := map[string]string{}
 	for _, q := range r.Questions {
-		if line, ok := lineAskedAbout(q); ok && q.Answer != wedding.Planned {
+		if line, ok := lineAskedAbout(q); ok && q.Answer != facts.Planned {
 			doubted[line] = q.ID
 		}
 	}
@@ -111,13 +111,13 @@ func tickedLines(rows []importedRow) (lines []int) {
 }
 
 // lineAskedAbout returns the line of a question that the row's tick answers.
-func lineAskedAbout(q api.ImportQuestion) (line string, ok bool) {
+func lineAskedAbout(q importer.ImportQuestion) (line string, ok bool) {
 	line, ok = strings.CutSuffix(q.ID, ".booked")
 	_, err := strconv.Atoi(line)
 	return line, ok && err == nil
 }
 
-func answerChoices(q api.ImportQuestion) (all []site.Pair) {
+func answerChoices(q importer.ImportQuestion) (all []site.Pair) {
 	for _, c := range q.Choices {
 		all = append(all, site.Pair{Label: c.Label, Value: c.Value})
 	}
@@ -125,7 +125,7 @@ func answerChoices(q api.ImportQuestion) (all []site.Pair) {
 }
 
 // countUnsent returns the messages of the second step, and the weddings whose changes wait for it.
-func countUnsent(r *api.ImportReport) (messages, deferred int) {
+func countUnsent(r *importer.ImportReport) (messages, deferred int) {
 	for _, w := range r.Weddings {
 		messages += len(w.Messages)
 		if w.Deferred {
@@ -171,13 +171,13 @@ func weddingFields() []site.Pair {
 }
 
 // importedLines returns a row's changes in words.
-func importedLines(changes []api.ImportChange) (all []deliveredValue) {
+func importedLines(changes []importer.ImportChange) (all []deliveredValue) {
 	for _, c := range changes {
 		label := factLabel(c.Field)
 		if c.Field == "coupleEmail" {
 			label = "Couple’s email"
 		}
-		all = append(all, deliveredValue{label: label, value: api.ImportedValue(c.Field, c.Old), now: api.ImportedValue(c.Field, c.New)})
+		all = append(all, deliveredValue{label: label, value: importer.ImportedValue(c.Field, c.Old), now: importer.ImportedValue(c.Field, c.New)})
 	}
 	return all
 }

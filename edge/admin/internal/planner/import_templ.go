@@ -15,7 +15,7 @@ import (
 	"strconv"
 
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 // importedShown limits the weddings and the remarks on the page.
@@ -96,7 +96,7 @@ func importBody(zone string) templ.Component {
 	})
 }
 
-func importResult(r *api.ImportReport, f importForm) templ.Component {
+func importResult(r *importer.ImportReport, f importForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -202,7 +202,7 @@ func importResult(r *api.ImportReport, f importForm) templ.Component {
 	})
 }
 
-func importQuestions(r *api.ImportReport, f importForm) templ.Component {
+func importQuestions(r *importer.ImportReport, f importForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -219,7 +219,7 @@ func importQuestions(r *api.ImportReport, f importForm) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		questions := slices.DeleteFunc(slices.Clone(r.Questions), func(q api.ImportQuestion) bool { _, ticked := lineAskedAbout(q); return ticked })
+		questions := slices.DeleteFunc(slices.Clone(r.Questions), func(q importer.ImportQuestion) bool { _, ticked := lineAskedAbout(q); return ticked })
 		if len(questions) > 0 {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<section id=\"questions\" class=\"card stack\" aria-labelledby=\"questions-title\"><h2 id=\"questions-title\">Questions</h2>")
 			if templ_7745c5c3_Err != nil {
@@ -241,7 +241,7 @@ func importQuestions(r *api.ImportReport, f importForm) templ.Component {
 	})
 }
 
-func finishedImport(r *api.ImportReport, sent bool) templ.Component {
+func finishedImport(r *importer.ImportReport, sent bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -380,9 +380,9 @@ func finishedImport(r *api.ImportReport, sent bool) templ.Component {
 						return templ_7745c5c3_Err
 					}
 					var templ_7745c5c3_Var14 string
-					templ_7745c5c3_Var14, templ_7745c5c3_Err = templ.JoinStringErrs(api.ImportedValue("start", w.Start))
+					templ_7745c5c3_Var14, templ_7745c5c3_Err = templ.JoinStringErrs(importer.ImportedValue("start", w.Start))
 					if templ_7745c5c3_Err != nil {
-						return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 110, Col: 61}
+						return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 110, Col: 66}
 					}
 					_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var14))
 					if templ_7745c5c3_Err != nil {
@@ -610,7 +610,7 @@ func remarksOnFile(tone, title string, lines []string) templ.Component {
 	})
 }
 
-func importedWeddings(r *api.ImportReport, rows []importedRow, f importForm) templ.Component {
+func importedWeddings(r *importer.ImportReport, rows []importedRow, f importForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -765,7 +765,7 @@ func importedWeddings(r *api.ImportReport, rows []importedRow, f importForm) tem
 					return templ_7745c5c3_Err
 				}
 			}
-			if row.wedding != nil && row.wedding.Action == api.ImportCreate {
+			if row.wedding != nil && row.wedding.Action == importer.ImportCreate {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 61, "<span class=\"tag\">New</span>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
@@ -854,7 +854,7 @@ func importedWeddings(r *api.ImportReport, rows []importedRow, f importForm) tem
 	})
 }
 
-func importedChanges(w *api.ImportedRow) templ.Component {
+func importedChanges(w *importer.ImportedRow) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -871,7 +871,9 @@ func importedChanges(w *api.ImportedRow) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = oldAndNew(importedLines(slices.DeleteFunc(slices.Clone(w.Changes), func(c api.ImportChange) bool { return c.Old == "" && (c.Field == "couple" || c.Field == "timeZone") }))).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = oldAndNew(importedLines(slices.DeleteFunc(slices.Clone(w.Changes), func(c importer.ImportChange) bool {
+			return c.Old == "" && (c.Field == "couple" || c.Field == "timeZone")
+		}))).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -883,7 +885,7 @@ func importedChanges(w *api.ImportedRow) templ.Component {
 			var templ_7745c5c3_Var39 string
 			templ_7745c5c3_Var39, templ_7745c5c3_Err = templ.JoinStringErrs(line.label)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 192, Col: 30}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 194, Col: 30}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var39))
 			if templ_7745c5c3_Err != nil {
@@ -896,7 +898,7 @@ func importedChanges(w *api.ImportedRow) templ.Component {
 			var templ_7745c5c3_Var40 string
 			templ_7745c5c3_Var40, templ_7745c5c3_Err = templ.JoinStringErrs(cmp.Or(line.value, "open"))
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 192, Col: 67}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 194, Col: 67}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var40))
 			if templ_7745c5c3_Err != nil {
@@ -909,7 +911,7 @@ func importedChanges(w *api.ImportedRow) templ.Component {
 			var templ_7745c5c3_Var41 string
 			templ_7745c5c3_Var41, templ_7745c5c3_Err = templ.JoinStringErrs(line.now)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 192, Col: 117}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 194, Col: 117}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var41))
 			if templ_7745c5c3_Err != nil {
@@ -928,7 +930,7 @@ func importedChanges(w *api.ImportedRow) templ.Component {
 			var templ_7745c5c3_Var42 string
 			templ_7745c5c3_Var42, templ_7745c5c3_Err = templ.JoinStringErrs(factLabel(name))
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 195, Col: 35}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/import.templ`, Line: 197, Col: 35}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var42))
 			if templ_7745c5c3_Err != nil {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
@@ -58,7 +58,7 @@ func readImportForm(v *site.Visit) (importForm, error) {
 		}
 	}
 	for _, id := range form["booked"] {
-		f.answers[id] = wedding.Planned
+		f.answers[id] = facts.Planned
 	}
 	return f, nil
 }

@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
 
@@ -39,7 +41,7 @@ type laneBar struct {
 }
 
 // lanes returns the chart for some items in order of time. It has no lanes if no item is anybody's own.
-func (x *weddingView) lanes(items []wedding.DraftItem) *lanes {
+func (x *weddingView) lanes(items []runsheet.DraftItem) *lanes {
 	c, named := &lanes{from: chartEnds}, false
 	laneOf := map[string]*lane{}
 	add := func(key, name, about string) *lane {
@@ -61,7 +63,7 @@ func (x *weddingView) lanes(items []wedding.DraftItem) *lanes {
 			own = append(own, add(r.ID, sheetName(&r), site.Sentence(r.Role)))
 		}
 		for _, role := range unfilled {
-			own = append(own, add("role "+wedding.Fold(role), role, ""))
+			own = append(own, add("role "+facts.Fold(role), role, ""))
 		}
 		named = named || len(own) > 0
 		if forEverybody {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // outboxSubject is the subject of the problem that lists the changes in the product's database which have not taken effect.
@@ -42,8 +43,8 @@ func outboxRemedy(detail string) string {
 
 // findCallOff takes a waiting cancellation of an imminent wedding out of the problems, because it has a banner of its own.
 func (x *weddingView) findCallOff(now time.Time) {
-	at := slices.IndexFunc(x.Problems, func(p wedding.Problem) bool { return calledOff(p.Fact, p.Detail) != "" })
-	if entry := (wedding.Entry{Start: x.Start}); at < 0 || x.Status == wedding.Cancelled || !entry.Urgent(now) {
+	at := slices.IndexFunc(x.Problems, func(p facts.Problem) bool { return calledOff(p.Fact, p.Detail) != "" })
+	if entry := (wedding.Entry{Start: x.Start}); at < 0 || x.Status == facts.Cancelled || !entry.Urgent(now) {
 		return
 	}
 	x.callOff = x.Problems[at].Detail

@@ -3,8 +3,8 @@ package planner
 import (
 	"github.com/a-h/templ"
 
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -14,7 +14,7 @@ const portalPath = "/admin/portal"
 func (h *Handler) routePortal(s *site.Router) {
 	s.Act(portalPath+"/open", site.About(portalOwner, func(v *site.Visit, owner map[string]string) (templ.Component, error) {
 		link, err := v.PortalLink(v.Context(), owner, site.OriginOf(v.Request))
-		return portalLink(api.OwnerWords(owner), link), err
+		return portalLink(registry.OwnerWords(owner), link), err
 	}))
 	s.Act(portalPath+"/end", site.About(portalOwner, endSessions))
 }
@@ -26,9 +26,9 @@ func endSessions(v *site.Visit, owner map[string]string) (templ.Component, error
 	if err != nil {
 		return nil, err
 	}
-	text := site.Sentence(api.OwnerWords(owner)) + " had no open session or unused link."
+	text := site.Sentence(registry.OwnerWords(owner)) + " had no open session or unused link."
 	if n > 0 {
-		text = "Signed out " + api.OwnerWords(owner) + ": revoked " + site.Count(n) + site.Plural(n, " session or link.", " sessions and links.")
+		text = "Signed out " + registry.OwnerWords(owner) + ": revoked " + site.Count(n) + site.Plural(n, " session or link.", " sessions and links.")
 	}
 	if keepCalendar {
 		return site.AsNotice{Component: site.Done(text + " Their calendar is not affected.")}, nil

@@ -7,7 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 )
 
 // preferredCard returns the form for a contact's preferred method, or nothing if there is no choice to make. It reads the contact
@@ -28,6 +28,6 @@ func preferredCard(v *site.Visit, id string) templ.Component {
 }
 
 func (*Handler) savePreferred(v *site.Visit) (templ.Component, error) {
-	change := api.ContactChange{Prefers: new(v.PostFormValue("prefers"))}
+	change := resource.ContactChange{Prefers: new(v.PostFormValue("prefers"))}
 	return site.Done("Saved. It applies to all of their weddings."), v.ChangeContact(v.Context(), v.FormValue("contact"), change)
 }

@@ -6,7 +6,8 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -39,8 +40,8 @@ func (*Handler) linkRecord(v *site.Visit) (templ.Component, error) {
 }
 
 // systemRow returns the row of a system, or nil.
-func (x *weddingView) systemRow(id string) *wedding.Row {
-	if at := slices.IndexFunc(x.rows, func(r wedding.Row) bool { return r.ID == id && r.Kind == wedding.KindSystem }); at >= 0 {
+func (x *weddingView) systemRow(id string) *messaging.Row {
+	if at := slices.IndexFunc(x.rows, func(r messaging.Row) bool { return r.ID == id && r.Kind == tracking.KindSystem }); at >= 0 {
 		return &x.rows[at]
 	}
 	return nil

@@ -10,12 +10,12 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
 
 // recordNotes shows a system's link, and a participant's missing ones.
-func recordNotes(x *weddingView, r *wedding.Row) templ.Component {
+func recordNotes(x *weddingView, r *messaging.Row) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -89,7 +89,7 @@ func recordNotes(x *weddingView, r *wedding.Row) templ.Component {
 	})
 }
 
-func recordButton(p person, link *wedding.RecordLink) templ.Component {
+func recordButton(p person, link *messaging.RecordLink) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -208,7 +208,7 @@ func recordButton(p person, link *wedding.RecordLink) templ.Component {
 	})
 }
 
-func recordDialog(p person, link *wedding.RecordLink) templ.Component {
+func recordDialog(p person, link *messaging.RecordLink) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

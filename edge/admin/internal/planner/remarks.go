@@ -10,8 +10,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -32,7 +34,7 @@ func (h *Handler) withdrawDecline(v *site.Visit) (templ.Component, error) {
 }
 
 // splitRemarks separates the unread remarks from the others. Both keep their order.
-func splitRemarks(all []wedding.Remark) (unread, read []wedding.Remark) {
+func splitRemarks(all []answers.Remark) (unread, read []answers.Remark) {
 	for _, r := range all {
 		if r.Read.IsZero() {
 			unread = append(unread, r)
@@ -43,7 +45,7 @@ func splitRemarks(all []wedding.Remark) (unread, read []wedding.Remark) {
 	return unread, read
 }
 
-func lastNumber(all []wedding.Remark) string {
+func lastNumber(all []answers.Remark) string {
 	var last uint64
 	for i := range all {
 		last = max(last, all[i].Number)
@@ -52,45 +54,45 @@ func lastNumber(all []wedding.Remark) string {
 }
 
 // inRemarks reports whether an answer's comment is shown among the row's unread remarks.
-func inRemarks(r *wedding.Row, a *wedding.Answer) bool {
-	return slices.ContainsFunc(r.Remarks, func(m wedding.Remark) bool { return m.Read.IsZero() && m.Text == a.Comment })
+func inRemarks(r *messaging.Row, a *answers.Answer) bool {
+	return slices.ContainsFunc(r.Remarks, func(m answers.Remark) bool { return m.Read.IsZero() && m.Text == a.Comment })
 }
 
 // onlyComments reports whether a row's only unread remark is the comment of its answer, next to which it is shown.
-func onlyComments(r *wedding.Row) bool {
+func onlyComments(r *messaging.Row) bool {
 	a := cmp.Or(r.Decline, r.Answer)
 	commented := a != nil && a.Comment != ""
 	return commented && r.Unread == 1 && inRemarks(r, a)
 }
 
 // listedRemarks returns a row's remarks without a read comment that is shown with the row's answer.
-func listedRemarks(r *wedding.Row) []wedding.Remark {
+func listedRemarks(r *messaging.Row) []answers.Remark {
 	a := cmp.Or(r.Decline, r.Answer)
-	return slices.DeleteFunc(slices.Clone(r.Remarks), func(m wedding.Remark) bool {
-		readComment := !m.Read.IsZero() && m.Kind == wedding.RemarkComment
+	return slices.DeleteFunc(slices.Clone(r.Remarks), func(m answers.Remark) bool {
+		readComment := !m.Read.IsZero() && m.Kind == answers.RemarkComment
 		return a != nil && readComment && m.Text == a.Comment
 	})
 }
 
 // remarkWords says what a remark is and how it arrived.
-func remarkWords(r *wedding.Remark) string {
+func remarkWords(r *answers.Remark) string {
 	if r.SubjectOnly {
 		return "Separate email"
 	}
 	what := cmp.Or(map[string]string{
-		wedding.RemarkComment: "Comment", wedding.RemarkQuestion: "Question", wedding.RemarkMaybe: "Answered “maybe”",
-		wedding.RemarkNoted:      "Has seen the change, but has not withdrawn the decline",
-		wedding.RemarkIncomplete: "Said yes without seeing all the details",
+		answers.RemarkComment: "Comment", answers.RemarkQuestion: "Question", answers.RemarkMaybe: "Answered “maybe”",
+		answers.RemarkNoted:      "Has seen the change, but has not withdrawn the decline",
+		answers.RemarkIncomplete: "Said yes without seeing all the details",
 	}[r.Kind], "Reply")
-	if reach := adapter.ReachByKind(r.Via); reach.Personal() {
+	if reach := contract.ReachByKind(r.Via); reach.Personal() {
 		return what + " · " + reach.Name
 	}
 	return site.JoinWords(" · ", what, map[string]string{"calendar": "Calendar", "phone": "Phone"}[r.Via])
 }
 
 // remarkDoubts returns the reasons not to take a remark at face value.
-func remarkDoubts(r *wedding.Remark) (all []string) {
-	if r.Kind == wedding.RemarkAutomatic {
+func remarkDoubts(r *answers.Remark) (all []string) {
+	if r.Kind == answers.RemarkAutomatic {
 		all = append(all, "Automatic reply")
 	}
 	if r.Unverified {
@@ -105,15 +107,15 @@ func remarkDoubts(r *wedding.Remark) (all []string) {
 }
 
 // formerRows returns a row for each person who has left the wedding and whose remarks are unread.
-func formerRows(v *site.Visit, id string, current []wedding.Row) (all []wedding.Row, err error) {
+func formerRows(v *site.Visit, id string, current []messaging.Row) (all []messaging.Row, err error) {
 	remarks, err := v.Remarks(v.Context(), id)
 	for _, r := range slices.Backward(remarks) {
-		theirs := func(row wedding.Row) bool { return row.ID == r.Row }
+		theirs := func(row messaging.Row) bool { return row.ID == r.Row }
 		if !r.Read.IsZero() || slices.ContainsFunc(current, theirs) {
 			continue
 		}
 		if !slices.ContainsFunc(all, theirs) {
-			all = append(all, wedding.Row{ID: r.Row, Kind: wedding.KindPerson, Name: r.Name})
+			all = append(all, messaging.Row{ID: r.Row, Kind: tracking.KindPerson, Name: r.Name})
 		}
 		row := &all[slices.IndexFunc(all, theirs)]
 		row.Remarks = append(row.Remarks, r.Remark)
@@ -123,7 +125,7 @@ func formerRows(v *site.Visit, id string, current []wedding.Row) (all []wedding.
 
 // replyLink returns the link that answers a remark in the planner's own app, in the way that it has come if possible. The URL is empty
 // if the person has no address.
-func (p *person) replyLink(r *wedding.Remark) (label string, to templ.SafeURL) {
+func (p *person) replyLink(r *answers.Remark) (label string, to templ.SafeURL) {
 	escape := func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
 	number := strings.TrimPrefix(telURL(p.phone), "tel:")
 	switch {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
 
@@ -27,6 +27,6 @@ func (h *Handler) routeReview(s *site.Router) {
 	})
 }
 
-func awaitsReview(r *wedding.Readiness) bool {
-	return slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool { return f.Kind == wedding.FindingUnreviewed })
+func awaitsReview(r *readiness.Readiness) bool {
+	return slices.ContainsFunc(r.Problems, func(f readiness.Finding) bool { return f.Kind == readiness.FindingUnreviewed })
 }

@@ -8,12 +8,16 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
 
 // hours returns when an item takes place.
-func (x *weddingView) hours(item *wedding.ScheduledItem) string {
-	return site.JoinWords("–", x.value(wedding.FactStart, item.Start, x.Start), x.value(wedding.FactStart, item.End, item.End))
+func (x *weddingView) hours(item *runsheet.ScheduledItem) string {
+	return site.JoinWords("–", x.value(facts.Start, item.Start, x.Start), x.value(facts.Start, item.End, item.End))
 }
 
 func lengthWords(minutes int) string {
@@ -24,12 +28,12 @@ func lengthWords(minutes int) string {
 }
 
 // suppliers returns the rows of the participants.
-func (x *weddingView) suppliers() []wedding.Row {
-	return slices.DeleteFunc(slices.Clone(x.rows), func(r wedding.Row) bool { return r.Kind != wedding.KindParticipant })
+func (x *weddingView) suppliers() []messaging.Row {
+	return slices.DeleteFunc(slices.Clone(x.rows), func(r messaging.Row) bool { return r.Kind != tracking.KindParticipant })
 }
 
 // whoOf says whom an item concerns. It returns "" for one that is only for information.
-func (x *weddingView) whoOf(item *wedding.Item) string {
+func (x *weddingView) whoOf(item *runsheet.Item) string {
 	suppliers, unfilled, everybody := wedding.Audience(*item, x.rows)
 	if everybody {
 		return "Everybody"
@@ -43,7 +47,7 @@ func (x *weddingView) whoOf(item *wedding.Item) string {
 }
 
 // sheetName returns a supplier's name on the run sheet. The items of a cancelled booking stay, for a replacement to take over.
-func sheetName(r *wedding.Row) string {
+func sheetName(r *messaging.Row) string {
 	name := site.PersonName(r.Name, r.ID, r.Kind)
 	if r.Cancellation != nil {
 		return name + " (not coming)"
@@ -52,9 +56,9 @@ func sheetName(r *wedding.Row) string {
 }
 
 // concerning returns the items that concern a supplier.
-func (x *weddingView) concerning(r *wedding.Row) (all []site.Pair) {
+func (x *weddingView) concerning(r *messaging.Row) (all []site.Pair) {
 	for _, item := range x.RunSheet.Items {
-		if named, _, everybody := wedding.Audience(item.Item, []wedding.Row{*r}); everybody || len(named) > 0 {
+		if named, _, everybody := wedding.Audience(item.Item, []messaging.Row{*r}); everybody || len(named) > 0 {
 			all = append(all, site.Pair{Label: x.hours(&item), Value: site.JoinWords(" · ", item.Title, item.Place)})
 		}
 	}
@@ -62,10 +66,10 @@ func (x *weddingView) concerning(r *wedding.Row) (all []site.Pair) {
 }
 
 // timedItems returns the run sheet in the form of a draft.
-func (x *weddingView) timedItems() (all []wedding.DraftItem) {
-	day, _ := time.Parse(time.DateOnly, x.inputs().Get(wedding.FactStart)) // without a date, no item has one either
+func (x *weddingView) timedItems() (all []runsheet.DraftItem) {
+	day, _ := time.Parse(time.DateOnly, x.inputs().Get(facts.Start)) // without a date, no item has one either
 	for _, item := range x.RunSheet.Items {
-		timed := wedding.DraftItem{ID: item.ID, Item: item.Item}
+		timed := runsheet.DraftItem{ID: item.ID, Item: item.Item}
 		if start := momentOf(item.Start); !start.IsZero() {
 			date, _ := time.Parse(time.DateOnly, start.Format(time.DateOnly))
 			timed.Time, timed.Day = timeOfDay(item.Start), int(date.Sub(day).Hours()/24)
@@ -82,7 +86,7 @@ type sheetDay struct {
 }
 
 type sheetLine struct {
-	*wedding.ScheduledItem
+	*runsheet.ScheduledItem
 	hours, weekday string // weekday is set in the night after the wedding day
 }
 
@@ -91,7 +95,7 @@ func (x *weddingView) sheetDays() (days []sheetDay) {
 	last := 0
 	for i, timed := range x.timedItems() {
 		item, day := &x.RunSheet.Items[i], timed.Day
-		line := sheetLine{ScheduledItem: item, hours: site.JoinWords("–", x.value(wedding.FactStart, item.Start, item.Start), x.value(wedding.FactStart, item.End, item.End))}
+		line := sheetLine{ScheduledItem: item, hours: site.JoinWords("–", x.value(facts.Start, item.Start, item.Start), x.value(facts.Start, item.End, item.End))}
 		if minutes, _ := timed.Minutes(); day == 1 && minutes < chartEnds {
 			day, line.weekday = 0, "+1 day"
 			if start := momentOf(item.Start); !start.IsZero() {
@@ -123,7 +127,7 @@ func (x *weddingView) callTimes(starts []string) (all []string) {
 		if len(all) > 0 {
 			day = "" // it would seem to be on the day before it
 		}
-		all = append(all, x.value(wedding.FactStart, start, day))
+		all = append(all, x.value(facts.Start, start, day))
 	}
 	return all
 }
@@ -139,9 +143,9 @@ func compareCalls(a, b []string) int {
 // itemChange describes a change of an item or the delay. Their values are in words.
 func itemChange(fact, value, previous string) string {
 	switch {
-	case fact == wedding.FactDelay && (value == "" || strings.HasPrefix(value, "0 ")):
+	case fact == facts.Delay && (value == "" || strings.HasPrefix(value, "0 ")):
 		return "Back on time"
-	case fact == wedding.FactDelay:
+	case fact == facts.Delay:
 		return "Running " + value + " late"
 	case value == "":
 		return "Removed " + previous

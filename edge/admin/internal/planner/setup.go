@@ -9,7 +9,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
@@ -18,12 +18,10 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-const setupPath = site.SetupPath
-
 func (h *Handler) routeSetup(s *site.Router) {
-	s.Page(site.Page{Path: setupPath, Name: "Settings", Icon: "settings", Scope: access.SettingsWrite, Planners: true, Show: h.setup})
-	s.Act(setupPath, h.saveSetup)
-	s.Act(setupPath+"/account/{vendor}", h.saveAccount)
+	s.Page(site.Page{Path: site.SetupPath, Name: "Settings", Icon: "settings", Scope: access.SettingsWrite, Planners: true, Show: h.setup})
+	s.Act(site.SetupPath, h.saveSetup)
+	s.Act(site.SetupPath+"/account/{vendor}", h.saveAccount)
 	s.Part(mailFormPath, h.showMailForm)
 	s.Part(site.StartPath, func(v *site.Visit) (templ.Component, error) {
 		if !v.SeesWeddings() {
@@ -35,7 +33,7 @@ func (h *Handler) routeSetup(s *site.Router) {
 		case len(weddings) == 0 && len(systems) > 0 && v.AllOwners():
 			return site.GoTo(site.HomePath), err
 		case len(weddings) == 0 && v.May(access.Admin):
-			return site.GoTo(setupPath), err
+			return site.GoTo(site.SetupPath), err
 		}
 		return site.GoTo(site.WeddingsPath), err
 	})
@@ -44,7 +42,7 @@ func (h *Handler) routeSetup(s *site.Router) {
 // account is the form of the account that sends one kind of message.
 type account struct {
 	api.Integration
-	form adapter.Description // with only the form's fields
+	form contract.Description // with only the form's fields
 
 	label          string
 	order          []string // of the fields
@@ -84,7 +82,7 @@ func readSetup(v *site.Visit) (*setupView, error) {
 		a.failed = slices.Contains(setup.FailedTests, a.ID)
 		a.form, _ = site.DescribeVendor(kind.vendor) // these vendors are built in
 		a.order = strings.Fields(kind.fields)
-		others := func(f adapter.Field) bool { return !slices.Contains(a.order, f.Name) }
+		others := func(f contract.Field) bool { return !slices.Contains(a.order, f.Name) }
 		a.form.Settings, a.form.Secrets = slices.DeleteFunc(slices.Clone(a.form.Settings), others), slices.DeleteFunc(slices.Clone(a.form.Secrets), others)
 		a.provider = providerOf(api.SettingTexts(a.Settings))
 		x.accounts = append(x.accounts, a)
@@ -142,7 +140,7 @@ func (*Handler) saveSetup(v *site.Visit) (templ.Component, error) {
 			err = storeAccount(v, x, a, nil, true)
 		}
 	}
-	return site.GoTo(setupPath + "?saved=1"), err
+	return site.GoTo(site.SetupPath + "?saved=1"), err
 }
 
 // storeAccount saves an account with some new settings, of which an empty one is removed. brand adds the planner's name and logo.
@@ -152,7 +150,7 @@ func storeAccount(v *site.Visit, x *setupView, a *account, changed map[string]an
 	maps.Copy(settings, changed)
 	whole, _ := site.DescribeVendor(a.Vendor) // it is built in
 	for name, value := range map[string]string{"planner": x.Name, "logo_url": x.Logo, "time_zone": x.TimeZone} {
-		if brand && slices.ContainsFunc(whole.Settings, func(f adapter.Field) bool { return f.Name == name }) {
+		if brand && slices.ContainsFunc(whole.Settings, func(f contract.Field) bool { return f.Name == name }) {
 			settings[name] = value
 		}
 	}
@@ -213,7 +211,7 @@ func (*Handler) saveAccount(v *site.Visit) (templ.Component, error) {
 	if err := v.ChangeSettings(v.Context(), change); err != nil {
 		return nil, err
 	}
-	return site.GoTo(setupPath + "?tested=" + a.label), testAccount(v, a)
+	return site.GoTo(site.SetupPath + "?tested=" + a.label), testAccount(v, a)
 }
 
 // testAccount sends a test message and, if the account has a mailbox, waits for a mail to come back.

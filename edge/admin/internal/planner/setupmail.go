@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	mailFormPath  = setupPath + "/mail"
+	mailFormPath  = site.SetupPath + "/mail"
 	providerField = "provider"
 
 	mailFields = "from username password sign_in tenant client_id client_secret refresh_token to host port tls language " +

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -20,15 +20,15 @@ import (
 // supplier is an owner who works on a wedding, or has a contact or an integration.
 type supplier struct {
 	api.Supplier
-	contact  actors.Contact   // zero if there is none, or if the visitor may not see it
-	own      []*site.Member   // the supplier's integrations; set by findMembers
-	contacts []wedding.Method // set by findContacts
-	unused   []wedding.Method // addresses to which no mapping sends a wedding's changes
+	contact  contacts.Contact  // zero if there is none, or if the visitor may not see it
+	own      []*site.Member    // the supplier's integrations; set by findMembers
+	contacts []tracking.Method // set by findContacts
+	unused   []tracking.Method // addresses to which no mapping sends a wedding's changes
 	systems  []*site.Member
 }
 
 // title returns the name in the supplier's contact or weddings, or else their ID.
-func (s *supplier) title() string { return cmp.Or(s.Name, site.Sentence(api.OwnerWords(s.Owner))) }
+func (s *supplier) title() string { return cmp.Or(s.Name, site.Sentence(registry.OwnerWords(s.Owner))) }
 
 // about returns the role, and for an unnamed supplier the names of their integrations.
 func (s *supplier) about() string {
@@ -86,22 +86,24 @@ func (s *supplier) findContacts(v *site.Visit) (err error) {
 		}
 	}
 	for _, m := range s.own {
-		reach := adapter.ReachOf(m.Category)
-		method := wedding.Method{Kind: reach.Kind, Contact: api.SettingTexts(m.Settings)[reach.Setting]}
+		reach := contract.ReachOf(m.Category)
+		method := tracking.Method{Kind: reach.Kind, Contact: api.SettingTexts(m.Settings)[reach.Setting]}
 		switch {
 		case method.Kind == "":
 			s.systems = append(s.systems, m)
 		case !v.SeesWeddings():
 			s.contacts = append(s.contacts, method)
-		case !slices.ContainsFunc(s.contacts, func(c wedding.Method) bool { return c.Integration == m.ID }):
+		case !slices.ContainsFunc(s.contacts, func(c tracking.Method) bool { return c.Integration == m.ID }):
 			s.unused = append(s.unused, method)
 		}
 	}
 	if len(s.own) == 0 && !v.SeesWeddings() { // a team's integrations are listed under its supplier
-		s.contacts = lists.Map(s.contact.Addresses, func(a actors.ContactAddress) wedding.Method { return wedding.Method{Kind: a.Kind, Contact: a.Address} })
+		s.contacts = lists.Map(s.contact.Addresses, func(a contacts.ContactAddress) tracking.Method {
+			return tracking.Method{Kind: a.Kind, Contact: a.Address}
+		})
 	}
 	s.Phone = cmp.Or(s.contact.First(event.AddressPhone), s.Phone)
-	s.contacts = slices.DeleteFunc(s.contacts, func(m wedding.Method) bool { return m.Kind == wedding.KindSystem })
+	s.contacts = slices.DeleteFunc(s.contacts, func(m tracking.Method) bool { return m.Kind == tracking.KindSystem })
 	return nil
 }
 

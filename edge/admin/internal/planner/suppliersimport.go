@@ -9,7 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -34,7 +34,7 @@ func (*Handler) importSuppliers(v *site.Visit) (templ.Component, error) {
 	if err != nil {
 		return nil, err
 	}
-	report, err := v.ImportContacts(v.Context(), api.ContactImport{
+	report, err := v.ImportContacts(v.Context(), importer.ContactImport{
 		File: f.file, Encoding: f.encoding, Sheet: f.sheet, Columns: f.columns, Skip: f.skip,
 		Review: true, SkipMistakes: true, DryRun: f.action == "",
 	})
@@ -75,7 +75,7 @@ func supplierFields() []site.Pair {
 	}
 }
 
-func contactLines(all []api.ImportedContact) (lines []int) {
+func contactLines(all []importer.ImportedContact) (lines []int) {
 	for _, c := range all {
 		lines = append(lines, c.Line)
 	}

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/importer"
 )
 
 func supplierImportBody() templ.Component {
@@ -77,7 +77,7 @@ func supplierImportBody() templ.Component {
 	})
 }
 
-func supplierImportResult(r *api.ContactImportReport, f importForm) templ.Component {
+func supplierImportResult(r *importer.ContactImportReport, f importForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -239,7 +239,7 @@ func supplierImportResult(r *api.ContactImportReport, f importForm) templ.Compon
 	})
 }
 
-func importedSuppliers(r *api.ContactImportReport, f importForm) templ.Component {
+func importedSuppliers(r *importer.ContactImportReport, f importForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -256,7 +256,7 @@ func importedSuppliers(r *api.ContactImportReport, f importForm) templ.Component
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		rows := slices.DeleteFunc(slices.Clone(r.Contacts), func(c api.ImportedContact) bool { return c.Action == api.ImportNone })
+		rows := slices.DeleteFunc(slices.Clone(r.Contacts), func(c importer.ImportedContact) bool { return c.Action == importer.ImportNone })
 		templ_7745c5c3_Err = tickable(contactLines(rows[:min(len(rows), importedShown)])).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
@@ -330,7 +330,7 @@ func importedSuppliers(r *api.ContactImportReport, f importForm) templ.Component
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if c.Action == api.ImportCreate {
+			if c.Action == importer.ImportCreate {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 23, "<span class=\"tag\">New</span> ")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

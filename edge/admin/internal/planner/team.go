@@ -7,9 +7,11 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -39,7 +41,7 @@ const suggestedSuppliers = 20
 
 // supplierForm shows the form that adds a supplier, with the suppliers who match the name that has been typed.
 func (*Handler) supplierForm(v *site.Visit, x *weddingView) (_ templ.Component, err error) {
-	var known []api.Participant
+	var known []resource.Participant
 	if name := v.Trimmed("name"); name != "" {
 		known, err = v.SuggestSuppliers(v.Context(), name, suggestedSuppliers)
 	}
@@ -52,7 +54,7 @@ func (*Handler) supplierForm(v *site.Visit, x *weddingView) (_ templ.Component, 
 // addSupplier adds a supplier, in place of the one in the path if there is one.
 func (*Handler) addSupplier(v *site.Visit, x *weddingView) (templ.Component, error) {
 	text := func(name string) string { return strings.TrimSpace(v.PostFormValue(name)) }
-	p := api.Participant{Name: text("name"), Role: text("role"), Email: text("email"), Mobile: text("mobile"), Phone: text("mobile")}
+	p := resource.Participant{Name: text("name"), Role: text("role"), Email: text("email"), Mobile: text("mobile"), Phone: text("mobile")}
 	if p.Name == "" {
 		return nil, site.WrongField(problem.FieldInvalid, "name", "enter the supplier’s name")
 	}
@@ -65,8 +67,8 @@ func (*Handler) addSupplier(v *site.Visit, x *weddingView) (templ.Component, err
 	if p.Email != "" && p.Mobile != "" {
 		p.Prefers = text("prefers")
 	}
-	at := slices.IndexFunc(present, func(other api.Participant) bool {
-		sameRole := other.Role == p.Role || wedding.SameRole(x.roleOf(other.ID), p.Role)
+	at := slices.IndexFunc(present, func(other resource.Participant) bool {
+		sameRole := other.Role == p.Role || team.SameRole(x.roleOf(other.ID), p.Role)
 		return other.SamePerson(&p) && (other.ID == x.row.ID || sameRole)
 	})
 	switch {
@@ -84,7 +86,7 @@ func (*Handler) addSupplier(v *site.Visit, x *weddingView) (templ.Component, err
 }
 
 // addedNotice confirms that a supplier was added. It is a warning if the supplier works at another wedding on the same day.
-func addedNotice(v *site.Visit, id string, p *api.Participant) templ.Component {
+func addedNotice(v *site.Visit, id string, p *resource.Participant) templ.Component {
 	text := p.Name + " now works on this wedding."
 	clashes, _ := v.Clashes(v.Context(), id, p.ID) // the supplier has been added, and preflight reports a clash too
 	if len(clashes) == 0 {
@@ -112,7 +114,7 @@ func (*Handler) renameSupplier(v *site.Visit, x *weddingView) (templ.Component, 
 		return nil, site.WrongField(problem.FieldInvalid, "name", "enter the supplier’s name")
 	}
 	present, err := v.Participants(v.Context(), x.ID)
-	at := slices.IndexFunc(present, func(p api.Participant) bool { return p.ID == x.row.ID })
+	at := slices.IndexFunc(present, func(p resource.Participant) bool { return p.ID == x.row.ID })
 	if err != nil || at < 0 {
 		return nil, plainProblem(cmp.Or[error](err, problem.New(problem.ParticipantUnknown, "she has just left")))
 	}
@@ -135,7 +137,7 @@ func (x *weddingView) roleOf(id string) string {
 
 // completes reports whether the form has an address that a participant lacks, as after an interrupted attempt to add
 // that participant. replaced is the participant whom the form replaces, or empty.
-func completes(form, present *api.Participant, replaced string) bool {
+func completes(form, present *resource.Participant, replaced string) bool {
 	if replaced != "" && replaced != present.ID {
 		return false
 	}
@@ -168,7 +170,7 @@ func (p *person) answerLabel() string {
 	switch {
 	case p.cancelled:
 		return "Told by phone"
-	case p.state == wedding.StateConfirmed, p.state == wedding.Declined:
+	case p.state == tracking.StateConfirmed, p.state == tracking.Declined:
 		return "Change answer"
 	}
 	return "Confirmed by phone"
@@ -188,22 +190,22 @@ func (p *person) actions(write, team bool) (all []rowAction) {
 	posts := func(name string) templ.Attributes {
 		return templ.Attributes{"hx-post": p.url(name), "hx-target": "#notices", "hx-swap": "afterbegin", "hx-sync": "this:drop"}
 	}
-	supplier := write && p.kind == wedding.KindParticipant
+	supplier := write && p.kind == tracking.KindParticipant
 	add(telURL(p.phone) != "", "call", "Call", templ.Attributes{"href": telURL(p.phone), "title": p.phone})
 	add(write && (p.removed || p.misled), "told", "I have told them", posts("told"))
 	if p.removed {
 		return all
 	}
-	add(write && p.answers() && p.state != wedding.BookingCancelled, "confirm", p.answerLabel(), opens("confirm"))
+	add(write && p.answers() && p.state != tracking.BookingCancelled, "confirm", p.answerLabel(), opens("confirm"))
 	add(write && p.askable(), "ask", "Ask again", posts("ask"))
-	add(write && p.answers() && p.state == wedding.Declined, "withdraw", "Withdraw decline", posts("withdraw"))
+	add(write && p.answers() && p.state == tracking.Declined, "withdraw", "Withdraw decline", posts("withdraw"))
 	add(supplier, "address", "Correct address", opens("address"))
 	add(supplier && team, "rename", "Edit name and role", opens("rename"))
-	notComing := p.state == wedding.Declined || p.state == wedding.BookingCancelled
+	notComing := p.state == tracking.Declined || p.state == tracking.BookingCancelled
 	add(supplier && (team || notComing), "replace", "Replace", opens("replace"))
 	add(supplier && team, "remove", "Remove", opens("remove"))
-	main := map[wedding.State]string{
-		wedding.Unreachable: "address", wedding.Declined: "replace", wedding.BookingCancelled: "replace", wedding.Failed: "ask", wedding.NotNotified: "ask",
+	main := map[tracking.State]string{
+		tracking.Unreachable: "address", tracking.Declined: "replace", tracking.BookingCancelled: "replace", tracking.Failed: "ask", tracking.NotNotified: "ask",
 	}[p.state]
 	if at := slices.IndexFunc(all, func(a rowAction) bool { return a.name == main }); at > 0 {
 		all = slices.Concat(all[at:at+1], all[:at], all[at+1:])

@@ -9,7 +9,9 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/internal/agenda"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -24,10 +26,10 @@ func (*Handler) runLate(v *site.Visit, x *weddingView) (templ.Component, error) 
 	if err != nil {
 		return nil, problem.New(problem.FieldInvalid, "%.20q is not a number of minutes; press one of the buttons.", v.PostFormValue("minutes"))
 	}
-	delay := wedding.Delay{Minutes: minutes}
+	delay := runsheet.Delay{Minutes: minutes}
 	if minutes != 0 {
 		delay.From = cmp.Or(v.PostFormValue("from"), x.probablyLate(v.Now()))
-		delay.KeepCeremony = delay.From != wedding.Ceremony
+		delay.KeepCeremony = delay.From != facts.Ceremony
 	}
 	sheet, err := v.RunLate(v.Context(), x.ID, delay, false)
 	if err != nil {
@@ -41,7 +43,7 @@ func (*Handler) runLate(v *site.Visit, x *weddingView) (templ.Component, error) 
 	}
 	text, notice := fmt.Sprintf("Running %d minutes late. Suppliers whose times change are told in a few seconds.", minutes), site.Done
 	for _, w := range sheet.Warnings {
-		if w.Kind == wedding.WarningNoFit || w.Kind == wedding.WarningCrossed {
+		if w.Kind == runsheet.WarningNoFit || w.Kind == runsheet.WarningCrossed {
 			text, notice = text+" "+w.Message, site.Warning
 		}
 	}
@@ -57,22 +59,22 @@ func (x *weddingView) underWay(now time.Time) bool {
 		m := momentOf(start)
 		return !m.AllDay && m.Add(longestDelay).After(now) && m.Sub(now) < 36*time.Hour
 	}
-	if x.Status == wedding.Cancelled {
+	if x.Status == facts.Cancelled {
 		return false
 	}
 	delayed := x.RunSheet.Delay > 0 && !x.over()
-	itemSoon := func(item wedding.ScheduledItem) bool { return soon(item.Start) }
+	itemSoon := func(item runsheet.ScheduledItem) bool { return soon(item.Start) }
 	return delayed || soon(x.Start) || slices.ContainsFunc(x.RunSheet.Items, itemSoon)
 }
 
 // mayBeLate returns the items that the planner can choose as the first late one.
-func (x *weddingView) mayBeLate(now time.Time) []wedding.ScheduledItem {
+func (x *weddingView) mayBeLate(now time.Time) []runsheet.ScheduledItem {
 	items := slices.Clone(x.RunSheet.Items)
-	if !slices.ContainsFunc(items, func(item wedding.ScheduledItem) bool { return item.ID == wedding.Ceremony }) {
-		items = append(items, wedding.ScheduledItem{ID: wedding.Ceremony, Item: wedding.Item{Title: factLabel(wedding.FactStart)}, Start: x.Start})
+	if !slices.ContainsFunc(items, func(item runsheet.ScheduledItem) bool { return item.ID == facts.Ceremony }) {
+		items = append(items, runsheet.ScheduledItem{ID: facts.Ceremony, Item: runsheet.Item{Title: factLabel(facts.Start)}, Start: x.Start})
 	}
-	slices.SortStableFunc(items, func(a, b wedding.ScheduledItem) int { return momentOf(a.Start).Compare(momentOf(b.Start).Time) })
-	return slices.DeleteFunc(items, func(item wedding.ScheduledItem) bool { return now.Sub(momentOf(item.Start).Time) >= longestDelay })
+	slices.SortStableFunc(items, func(a, b runsheet.ScheduledItem) int { return momentOf(a.Start).Compare(momentOf(b.Start).Time) })
+	return slices.DeleteFunc(items, func(item runsheet.ScheduledItem) bool { return now.Sub(momentOf(item.Start).Time) >= longestDelay })
 }
 
 // justDue is how long after its start an item is still proposed as the late one.
@@ -85,24 +87,24 @@ func (x *weddingView) probablyLate(now time.Time) string {
 	if len(items) == 0 {
 		return ""
 	}
-	rank := func(item wedding.ScheduledItem) int {
+	rank := func(item runsheet.ScheduledItem) int {
 		switch {
 		case now.Sub(momentOf(item.Start).Time) > justDue:
 			return 3
 		case item.Late > 0:
 			return 0
-		case item.After != "" || item.ID == wedding.Ceremony:
+		case item.After != "" || item.ID == facts.Ceremony:
 			return 1
 		}
 		return 2
 	}
-	return slices.MinFunc(items, func(a, b wedding.ScheduledItem) int { return rank(a) - rank(b) }).ID
+	return slices.MinFunc(items, func(a, b runsheet.ScheduledItem) int { return rank(a) - rank(b) }).ID
 }
 
 // progress returns the items that are on now, and those that begin next.
-func (x *weddingView) progress(now time.Time) (current, next []*wedding.ScheduledItem) {
+func (x *weddingView) progress(now time.Time) (current, next []*runsheet.ScheduledItem) {
 	items := x.RunSheet.Items
-	if x.Status == wedding.Cancelled {
+	if x.Status == facts.Cancelled {
 		return nil, nil
 	}
 	spans := make([]agenda.Span, len(items))
@@ -123,10 +125,10 @@ func (x *weddingView) progress(now time.Time) (current, next []*wedding.Schedule
 const todaysShown = 3
 
 // findToday reads the weddings whose day is under way.
-func (x *weddingList) findToday(v *site.Visit, upcoming []*wedding.Readiness) {
-	begun := slices.DeleteFunc(slices.Clone(upcoming), func(r *wedding.Readiness) bool {
+func (x *weddingList) findToday(v *site.Visit, upcoming []*readiness.Readiness) {
+	begun := slices.DeleteFunc(slices.Clone(upcoming), func(r *readiness.Readiness) bool {
 		today := v.Now().In(momentOf(r.Start).Location()).Format(time.DateOnly)
-		return r.Status == wedding.Cancelled || r.MovedFrom != "" || cmp.Or(r.FirstDay, r.Day()) > today
+		return r.Status == facts.Cancelled || r.MovedFrom != "" || cmp.Or(r.FirstDay, r.Day()) > today
 	})
 	if len(begun) > todaysShown {
 		return

@@ -10,7 +10,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/record"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -19,15 +25,15 @@ import (
 // weddingView is the view model of a wedding's page.
 type weddingView struct {
 	*wedding.View
-	rows      []wedding.Row
-	row       *wedding.Row  // the row in the path; empty if it names none
-	former    []wedding.Row // see formerRows
-	removed   []wedding.Row // the removed suppliers who have not been told
+	rows      []messaging.Row
+	row       *messaging.Row  // the row in the path; empty if it names none
+	former    []messaging.Row // see formerRows
+	removed   []messaging.Row // the removed suppliers who have not been told
 	history   []api.ChangedFact
-	ready     *wedding.Readiness
+	ready     *readiness.Readiness
 	zone      *time.Location    // nil if times keep their own offset
 	systems   map[string]string // the names of the rows' integrations, by ID
-	holds     map[wedding.Address]*event.Hold
+	holds     map[tracking.Address]*event.Hold
 	technical bool // IDs may be shown
 
 	titles func() map[string]string // of all integrations, which is slow in a large installation; may be nil
@@ -43,7 +49,7 @@ func (h *Handler) wedding(v *site.Visit, x *weddingView) (_ site.Screen, err err
 		return site.Screen{}, plainProblem(err)
 	}
 	x.history = slices.DeleteFunc(x.history, func(c api.ChangedFact) bool {
-		return c.Fact == wedding.FactStatus && c.Previous == "" && c.Value != wedding.Cancelled
+		return c.Fact == facts.Status && c.Previous == "" && c.Value != facts.Cancelled
 	})
 	checked, err := v.Readiness(v.Context(), []api.Wedding{{ID: x.ID}})
 	if err != nil || len(checked) == 0 {
@@ -60,35 +66,35 @@ func (h *Handler) wedding(v *site.Visit, x *weddingView) (_ site.Screen, err err
 	x.ready = checked[0]
 	x.findCallOff(v.Now())
 	if x.over() {
-		x.Problems = slices.DeleteFunc(x.Problems, func(p wedding.Problem) bool { return p.Kind == wedding.ProblemVacancy })
+		x.Problems = slices.DeleteFunc(x.Problems, func(p facts.Problem) bool { return p.Kind == facts.ProblemVacancy })
 	}
-	slices.SortStableFunc(x.rows, func(a, b wedding.Row) int {
+	slices.SortStableFunc(x.rows, func(a, b messaging.Row) int {
 		return cmp.Or(urgency(&b)-urgency(&a), compareCalls(a.CallTimes, b.CallTimes))
 	})
 	x.nameSystems(v)
-	if slices.ContainsFunc(x.rows, func(r wedding.Row) bool { return isSending(&r) }) {
+	if slices.ContainsFunc(x.rows, func(r messaging.Row) bool { return isSending(&r) }) {
 		x.holds, _ = v.HoldsOf(v.Context(), x.ID) // the rows are true without them
 	}
 	return site.Screen{Title: coupleTitle(v, x.Couple, x.ID), Body: weddingBody(v, x), Live: []site.Part{{ID: "wedding", Body: weddingPart(v, x)}}}, nil
 }
 
 // isSending reports whether a message for a row is on its way, and the row does not already say that it was refused.
-func isSending(r *wedding.Row) bool {
-	return (r.State == wedding.StatePending || r.Untold == wedding.StatePending) && !r.Retrying
+func isSending(r *messaging.Row) bool {
+	return (r.State == tracking.StatePending || r.Untold == tracking.StatePending) && !r.Retrying
 }
 
 // status returns the tone and the words for a row's state.
-func (x *weddingView) status(r *wedding.Row) (tone, words string) {
-	if r.State == wedding.StatePending && site.Stalls(x.holdOf(r)) {
+func (x *weddingView) status(r *messaging.Row) (tone, words string) {
+	if r.State == tracking.StatePending && site.Stalls(x.holdOf(r)) {
 		return "warn", "Message is held up"
 	}
 	return rowTone(r), x.stateWords(r)
 }
 
 // holdOf returns why a row's message waits, or nil.
-func (x *weddingView) holdOf(r *wedding.Row) *event.Hold {
+func (x *weddingView) holdOf(r *messaging.Row) *event.Hold {
 	for _, m := range r.Methods {
-		if h := cmp.Or(x.holds[m.Address], x.holds[wedding.Address{Integration: m.Integration}]); h != nil && isSending(r) {
+		if h := cmp.Or(x.holds[m.Address], x.holds[tracking.Address{Integration: m.Integration}]); h != nil && isSending(r) {
 			return h
 		}
 	}
@@ -111,9 +117,9 @@ func (x *weddingView) findOwnDetails(v *site.Visit) (err error) {
 func (x *weddingView) inUTC() bool { return x.TimeZone == "" && strings.HasSuffix(x.Start, "Z") }
 
 // urgency is 1 for the rows that come first: those that have a decline or an open cancellation, or need attention.
-func urgency(r *wedding.Row) int {
+func urgency(r *messaging.Row) int {
 	droppedOut := r.Cancellation != nil && !isDismissed(r)
-	if r.State == wedding.Declined || droppedOut || r.NeedsAttention {
+	if r.State == tracking.Declined || droppedOut || r.NeedsAttention {
 		return 1
 	}
 	return 0
@@ -144,7 +150,7 @@ func pathWedding(v *site.Visit) (*weddingView, error) {
 	if err != nil || v.PathValue("row") == "" {
 		return x, err
 	}
-	at := slices.IndexFunc(x.rows, func(r wedding.Row) bool { return r.ID == v.PathValue("row") && r.Kind != wedding.KindSystem })
+	at := slices.IndexFunc(x.rows, func(r messaging.Row) bool { return r.ID == v.PathValue("row") && r.Kind != tracking.KindSystem })
 	if at < 0 {
 		return nil, plainProblem(problem.New(problem.ParticipantUnknown, "there is no such row"))
 	}
@@ -164,8 +170,8 @@ func readWedding(v *site.Visit, id string) (*weddingView, error) {
 	if err != nil {
 		return nil, plainProblem(err)
 	}
-	w.Problems = slices.DeleteFunc(w.Problems, func(p wedding.Problem) bool { return p.Fact == wedding.RestoreSource }) // see reviewNotice
-	x := &weddingView{View: w, rows: recipients.Items, removed: recipients.Removed, row: &wedding.Row{}, technical: !v.PlannerOnly()}
+	w.Problems = slices.DeleteFunc(w.Problems, func(p facts.Problem) bool { return p.Fact == wedding.RestoreSource }) // see reviewNotice
+	x := &weddingView{View: w, rows: recipients.Items, removed: recipients.Removed, row: &messaging.Row{}, technical: !v.PlannerOnly()}
 	if w.TimeZone != "" {
 		x.zone, _ = time.LoadLocation(w.TimeZone) // nil for an unknown zone
 	}
@@ -174,18 +180,18 @@ func readWedding(v *site.Visit, id string) (*weddingView, error) {
 
 // over reports whether the wedding has taken place, so that nobody can be asked any more.
 func (x *weddingView) over() bool {
-	return x.ready != nil && x.ready.Problems == nil && x.Status != wedding.Cancelled
+	return x.ready != nil && x.ready.Problems == nil && x.Status != facts.Cancelled
 }
 
 // stateWords returns the label of a row's state. After the wedding, nothing is expected any more.
-func (x *weddingView) stateWords(r *wedding.Row) string {
-	if r.State == wedding.StateConfirmed && hasReplied(r) {
+func (x *weddingView) stateWords(r *messaging.Row) string {
+	if r.State == tracking.StateConfirmed && hasReplied(r) {
 		return "Confirmed, but has written"
 	}
-	if r.State == wedding.Delivered && hasReplied(r) {
+	if r.State == tracking.Delivered && hasReplied(r) {
 		return "Has written"
 	}
-	if r.Reason == wedding.ReasonNotLinked && r.Kind == wedding.KindSystem {
+	if r.Reason == record.ReasonNotLinked && r.Kind == tracking.KindSystem {
 		return "Not linked"
 	}
 	if r.Twin != "" && !x.over() {
@@ -198,19 +204,19 @@ func (x *weddingView) stateWords(r *wedding.Row) string {
 }
 
 // cancelledBy names who has cancelled a row's booking.
-func (x *weddingView) cancelledBy(r *wedding.Row) string {
+func (x *weddingView) cancelledBy(r *messaging.Row) string {
 	c := r.Cancellation
 	switch {
-	case c.By == wedding.BySupplier && !strings.HasPrefix(c.Source, event.WebhookSource):
+	case c.By == brief.BySupplier && !strings.HasPrefix(c.Source, event.WebhookSource):
 		return site.PersonName(r.Name, r.ID, r.Kind)
-	case c.By == wedding.ByCouple:
+	case c.By == brief.ByCouple:
 		return "the couple"
 	}
 	return x.source(c.Source)
 }
 
 // person returns the subject of a row's buttons.
-func (x *weddingView) person(r *wedding.Row) person {
+func (x *weddingView) person(r *messaging.Row) person {
 	return person{
 		wedding: x.ID, row: r.ID, kind: r.Kind, name: site.PersonName(r.Name, r.ID, r.Kind), phone: r.Phone,
 		state: cmp.Or(r.Untold, r.State), cancelled: r.Cancellation != nil,
@@ -221,17 +227,17 @@ func (x *weddingView) person(r *wedding.Row) person {
 
 // resendable reports whether a row is a system that may take the values that it lacks, or a participant who has declined
 // other values than the current ones.
-func resendable(r *wedding.Row) bool {
-	if r.Kind == wedding.KindSystem {
-		return len(r.Missing) > 0 && r.Reason != event.ReasonUnsupported && r.Reason != wedding.ReasonNotLinked
+func resendable(r *messaging.Row) bool {
+	if r.Kind == tracking.KindSystem {
+		return len(r.Missing) > 0 && r.Reason != event.ReasonUnsupported && r.Reason != record.ReasonNotLinked
 	}
-	declined := r.Kind == wedding.KindParticipant && r.State == wedding.Declined && r.Answer == nil
-	return declined && slices.ContainsFunc(r.Methods, func(m wedding.Method) bool { return m.Unreachable == "" })
+	declined := r.Kind == tracking.KindParticipant && r.State == tracking.Declined && r.Answer == nil
+	return declined && slices.ContainsFunc(r.Methods, func(m tracking.Method) bool { return m.Unreachable == "" })
 }
 
 // about returns a row's role. For a system, it also names the participant who uses it.
-func (x *weddingView) about(r *wedding.Row) string {
-	if r.Kind != wedding.KindSystem {
+func (x *weddingView) about(r *messaging.Row) string {
+	if r.Kind != tracking.KindSystem {
 		return site.Sentence(r.Role)
 	}
 	if name := x.participantName(r.Participant); name != "" {
@@ -242,7 +248,7 @@ func (x *weddingView) about(r *wedding.Row) string {
 
 func (x *weddingView) participantName(id string) string {
 	for i := range x.rows {
-		if r := &x.rows[i]; r.Kind == wedding.KindParticipant && r.ID == id {
+		if r := &x.rows[i]; r.Kind == tracking.KindParticipant && r.ID == id {
 			return site.PersonName(r.Name, r.ID, r.Kind)
 		}
 	}
@@ -262,11 +268,11 @@ func (x *weddingView) label(fact string) string {
 // current returns a fact's current value as text.
 func (x *weddingView) current(fact string) string {
 	switch fact {
-	case wedding.FactStart, wedding.FactDate:
+	case facts.Start, facts.Date:
 		return x.Start
-	case wedding.FactEnd:
+	case facts.End:
 		return x.End
-	case wedding.FactStatus:
+	case facts.Status:
 		return x.Status
 	}
 	return factText(x.Facts[fact].Value)
@@ -282,8 +288,8 @@ func factText(raw json.RawMessage) (text string) {
 
 // details returns the facts that have a value.
 func (x *weddingView) details() []site.Pair {
-	all := []site.Pair{{Label: "Date", Value: cmp.Or(longDay(x.Start), x.cleared(wedding.FactStart))}, {Label: factLabel(wedding.FactStart), Value: timeOfDay(x.Start)}}
-	shownApart := []string{wedding.FactCouple, wedding.FactStart, wedding.FactDate, wedding.FactSchedule}
+	all := []site.Pair{{Label: "Date", Value: cmp.Or(longDay(x.Start), x.cleared(facts.Start))}, {Label: factLabel(facts.Start), Value: timeOfDay(x.Start)}}
+	shownApart := []string{facts.Couple, facts.Start, facts.Date, facts.Schedule}
 	for _, d := range fact.All() {
 		if !slices.Contains(shownApart, d.Name) {
 			all = append(all, site.Pair{Label: factLabel(d.Name), Value: cmp.Or(x.value(d.Name, x.current(d.Name), x.Start), x.cleared(d.Name))})
@@ -318,7 +324,7 @@ func (x *weddingView) entries(schedule []byte) (all []site.Pair) {
 		}
 		text, _ := entry.(string)
 		if text = cmp.Or(text, first("title", "name", "what", "label", "activity", "description")); text != "" {
-			all = append(all, site.Pair{Label: x.value(wedding.FactStart, first("time", "start", "at", "startTime"), x.Start), Value: text})
+			all = append(all, site.Pair{Label: x.value(facts.Start, first("time", "start", "at", "startTime"), x.Start), Value: text})
 		}
 	}
 	return all

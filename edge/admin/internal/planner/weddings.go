@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -50,10 +50,10 @@ type weddingList struct {
 
 // weddingDay is a date and the page's weddings on that date.
 type weddingDay struct {
-	wedding.PreflightDay
+	readiness.PreflightDay
 	partial  bool   // the sums would lack weddings on other pages
 	url      string // the page on which the day begins
-	weddings []*wedding.Readiness
+	weddings []*readiness.Readiness
 }
 
 // weddingSpan is a range of dates to choose from.
@@ -110,7 +110,7 @@ func dateOf(v *site.Visit, days int) string {
 // findWeek fills the list from one preflight, whose sums cover all pages. A busy week opens with a glance, which reads only the
 // weddings on the page, and the live stream then sends the preflight.
 func (x *weddingList) findWeek(v *site.Visit) (err error) {
-	var p *wedding.Preflight
+	var p *readiness.Preflight
 	if !v.Streams() && v.Query("sums") == "" {
 		p, x.attention, err = v.Glance(v.Context(), weekDays, v.WantedPage(), weddingsShown, waitingShown)
 	}
@@ -168,8 +168,8 @@ func (x *weddingList) find(v *site.Visit, sought api.WeddingsSought) error {
 	if err != nil {
 		return err
 	}
-	undated := slices.DeleteFunc(slices.Clone(all), func(r *wedding.Readiness) bool { return r.Start != "" })
-	p := wedding.NewPreflight(0, slices.DeleteFunc(all, func(r *wedding.Readiness) bool { return r.Start == "" }))
+	undated := slices.DeleteFunc(slices.Clone(all), func(r *readiness.Readiness) bool { return r.Start != "" })
+	p := readiness.NewPreflight(0, slices.DeleteFunc(all, func(r *readiness.Readiness) bool { return r.Start == "" }))
 	for i, date := range p.Dates {
 		beganEarlier := i == 0 && sought.After != ""
 		continues := i == len(p.Dates)-1 && next != ""

@@ -5,10 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/actors/wedding/record"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -17,11 +23,11 @@ import (
 
 func factLabel(name string) string {
 	switch d, _ := fact.Named(name); {
-	case strings.HasPrefix(name, wedding.BookingPrefix):
+	case strings.HasPrefix(name, facts.BookingPrefix):
 		return "Booking"
-	case strings.HasPrefix(name, wedding.ItemPrefix):
+	case strings.HasPrefix(name, facts.ItemPrefix):
 		return "Schedule"
-	case name == wedding.FactStatus:
+	case name == facts.Status:
 		return "Wedding"
 	case name == outboxSubject:
 		return "Planning software"
@@ -53,15 +59,15 @@ func timeOfDay(start string) string {
 }
 
 // stateTone returns the class and the icon for a row's state.
-func stateTone(s wedding.State) string {
-	return cmp.Or(map[wedding.State]string{
-		wedding.Unreachable: "bad", wedding.Declined: "bad", wedding.Failed: "bad", wedding.NotNotified: "warn", wedding.StateConfirmed: "good",
-		wedding.BookingCancelled: "bad",
+func stateTone(s tracking.State) string {
+	return cmp.Or(map[tracking.State]string{
+		tracking.Unreachable: "bad", tracking.Declined: "bad", tracking.Failed: "bad", tracking.NotNotified: "warn", tracking.StateConfirmed: "good",
+		tracking.BookingCancelled: "bad",
 	}[s], "waiting")
 }
 
 // rowTone returns the tone of a row's state. Only participants must confirm or be told.
-func rowTone(r *wedding.Row) string {
+func rowTone(r *messaging.Row) string {
 	switch {
 	case isDismissed(r):
 		return "warn"
@@ -69,16 +75,16 @@ func rowTone(r *wedding.Row) string {
 		return "bad"
 	case hasReplied(r):
 		return "warn"
-	case r.Kind != wedding.KindParticipant && r.State == wedding.Delivered:
+	case r.Kind != tracking.KindParticipant && r.State == tracking.Delivered:
 		return "good"
-	case r.Kind != wedding.KindParticipant && r.State == wedding.NotNotified && len(r.Missing) == 0:
+	case r.Kind != tracking.KindParticipant && r.State == tracking.NotNotified && len(r.Missing) == 0:
 		return "waiting"
 	}
 	return stateTone(r.State)
 }
 
 // rowClass returns the class that highlights a row, or "". A message that only needs reading is not shown as a problem.
-func rowClass(r *wedding.Row) string {
+func rowClass(r *messaging.Row) string {
 	switch {
 	case urgency(r) == 0:
 		return ""
@@ -89,54 +95,54 @@ func rowClass(r *wedding.Row) string {
 }
 
 // isDismissed reports whether the planner has cancelled a supplier's booking, and the supplier knows that.
-func isDismissed(r *wedding.Row) bool {
-	return r.Cancellation != nil && r.Cancellation.By == wedding.ByPlanner && r.Untold == ""
+func isDismissed(r *messaging.Row) bool {
+	return r.Cancellation != nil && r.Cancellation.By == brief.ByPlanner && r.Untold == ""
 }
 
 // hasReplied reports whether a row has an unread remark that may contradict its state.
-func hasReplied(r *wedding.Row) bool {
-	return slices.ContainsFunc(r.Remarks, func(m wedding.Remark) bool {
-		return m.Read.IsZero() && (m.Kind == wedding.RemarkReply || m.Kind == wedding.RemarkMaybe)
+func hasReplied(r *messaging.Row) bool {
+	return slices.ContainsFunc(r.Remarks, func(m answers.Remark) bool {
+		return m.Read.IsZero() && (m.Kind == answers.RemarkReply || m.Kind == answers.RemarkMaybe)
 	})
 }
 
 // findingWords says why a person, a system or a fact needs attention.
-func findingWords(f *wedding.Finding) string {
+func findingWords(f *readiness.Finding) string {
 	words := map[string]string{
-		wedding.FindingConflict:     "The details do not agree.",
-		wedding.FindingUnreviewed:   "Recent changes and answers may be missing. Reminders are paused.",
-		wedding.FindingUnreadable:   "A new value could not be read.",
-		wedding.FindingMoved:        "Somebody may still expect the wedding on this day.",
-		wedding.FindingUnlikelyDate: "The date looks like a mistake.",
-		wedding.FindingLimit:        limitWords(f.Subject),
-		wedding.FindingNobody:       "Nobody has been added, so no supplier hears of changes.",
-		wedding.FindingMixed:        mixedWords,
-		wedding.FindingVacancy:      vacancyWords,
+		readiness.FindingConflict:     "The details do not agree.",
+		readiness.FindingUnreviewed:   "Recent changes and answers may be missing. Reminders are paused.",
+		readiness.FindingUnreadable:   "A new value could not be read.",
+		readiness.FindingMoved:        "Somebody may still expect the wedding on this day.",
+		readiness.FindingUnlikelyDate: "The date looks like a mistake.",
+		readiness.FindingLimit:        limitWords(f.Subject),
+		readiness.FindingNobody:       "Nobody has been added, so no supplier hears of changes.",
+		readiness.FindingMixed:        mixedWords,
+		readiness.FindingVacancy:      vacancyWords,
 	}[f.Kind]
 	switch {
 	case words != "":
 		return words
-	case f.Kind == wedding.FindingDoubleBooked, f.Kind == wedding.FindingDeclined, f.Kind == wedding.FindingUnreachable, f.Kind == wedding.FindingReplied,
-		f.Kind == wedding.FindingSchedule, f.Kind == wedding.FindingRemoved, f.Kind == wedding.FindingTwin: // already in plain words
+	case f.Kind == readiness.FindingDoubleBooked, f.Kind == readiness.FindingDeclined, f.Kind == readiness.FindingUnreachable, f.Kind == readiness.FindingReplied,
+		f.Kind == readiness.FindingSchedule, f.Kind == readiness.FindingRemoved, f.Kind == readiness.FindingTwin: // already in plain words
 		return f.Detail
-	case f.Reason == wedding.ReasonReleased:
+	case f.Reason == record.ReasonReleased:
 		return f.Detail
 	case f.OverLimit:
 		return site.OverLimitWords
-	case f.State == wedding.Failed:
+	case f.State == tracking.Failed:
 		return "The latest change did not arrive."
-	case f.Kind == wedding.FindingFailing:
+	case f.Kind == readiness.FindingFailing:
 		return "The latest change cannot be delivered right now."
-	case f.State == wedding.NotNotified:
+	case f.State == tracking.NotNotified:
 		return "Has not been told the latest details."
-	case f.State == wedding.StatePending:
+	case f.State == tracking.StatePending:
 		return "The message has not arrived yet."
 	}
 	return "Has the latest details, but has not answered."
 }
 
 // answerLabel says what an answer means, if it could be mistaken for a confirmation.
-func answerLabel(r *wedding.Row, a *wedding.Answer) string {
+func answerLabel(r *messaging.Row, a *answers.Answer) string {
 	switch {
 	case r.Cancellation != nil && a.Declined:
 		return "Has declined: "
@@ -149,9 +155,9 @@ func answerLabel(r *wedding.Row, a *wedding.Answer) string {
 }
 
 // answerWords says how an answer was given.
-func answerWords(a *wedding.Answer, technical bool) string {
+func answerWords(a *answers.Answer, technical bool) string {
 	how := cmp.Or(map[string]string{"phone": "By phone", "reply": "In a reply", "portal": "In the portal", "calendar": "By calendar reply"}[a.Via], "With the link")
-	if reach := adapter.ReachByKind(a.Via); reach.Personal() {
+	if reach := contract.ReachByKind(a.Via); reach.Personal() {
 		how = "On " + reach.Name
 	}
 	switch {
@@ -166,7 +172,7 @@ func answerWords(a *wedding.Answer, technical bool) string {
 	return how
 }
 
-func methodWords(kind string) string { return cmp.Or(adapter.ReachByKind(kind).Name, "System") }
+func methodWords(kind string) string { return cmp.Or(contract.ReachByKind(kind).Name, "System") }
 
 // unreachableWords says why an address does not work.
 func unreachableWords(reason string) string {
@@ -193,8 +199,8 @@ func telURL(phone string) string {
 }
 
 // hasOtherPhone reports whether a row has a number to call that is not among its contact methods.
-func hasOtherPhone(r *wedding.Row) bool {
-	return r.Phone != "" && !slices.ContainsFunc(r.Methods, func(m wedding.Method) bool {
+func hasOtherPhone(r *messaging.Row) bool {
+	return r.Phone != "" && !slices.ContainsFunc(r.Methods, func(m tracking.Method) bool {
 		return strings.HasPrefix(m.Contact, "+") && telURL(m.Contact) == telURL(r.Phone)
 	})
 }

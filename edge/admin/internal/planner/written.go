@@ -7,18 +7,20 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
 // lastReply returns the latest of a participant's unread remarks that the planner can record as an answer, or nil.
-func (p *person) lastReply(unread []wedding.Remark) *wedding.Remark {
-	if p.kind != wedding.KindParticipant || p.removed || p.over {
+func (p *person) lastReply(unread []answers.Remark) *answers.Remark {
+	if p.kind != tracking.KindParticipant || p.removed || p.over {
 		return nil
 	}
 	for _, r := range slices.Backward(unread) {
-		if r.Kind == wedding.RemarkReply && !r.Withheld {
+		if r.Kind == answers.RemarkReply && !r.Withheld {
 			return &r
 		}
 	}
@@ -37,7 +39,7 @@ func answerByReply(declined bool) func(*site.Visit) (templ.Component, error) {
 	}
 }
 
-func answerNoted(row *wedding.Row, declined bool) templ.Component {
+func answerNoted(row *messaging.Row, declined bool) templ.Component {
 	name := site.PersonName(row.Name, row.ID, row.Kind)
 	if row.Cancellation != nil {
 		return site.Done("Noted: " + name + " knows that the booking is cancelled.")

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/api"
@@ -136,7 +136,7 @@ func (f *Fleet) ServesBadges(now time.Time) bool {
 }
 
 // AllVendors returns the IDs of all vendors, sorted by name.
-func AllVendors() []string { return byName(adapter.Vendors()) }
+func AllVendors() []string { return byName(contract.Vendors()) }
 
 // byName returns the IDs of vendors, sorted by name.
 func byName(ids []string) []string {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Count formats a number with thousands separators.
@@ -24,11 +24,11 @@ func Count[N int | uint64](n N) string {
 }
 
 // WordsOf splits a search into words, without case and accents.
-func WordsOf(search string) []string { return strings.Fields(wedding.Fold(search)) }
+func WordsOf(search string) []string { return strings.Fields(facts.Fold(search)) }
 
 // HasAll reports whether text contains every word.
 func HasAll(text string, words []string) bool {
-	text = wedding.Fold(text)
+	text = facts.Fold(text)
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 

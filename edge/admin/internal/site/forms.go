@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -31,18 +32,18 @@ func ReadOwner(text string) (map[string]string, error) {
 }
 
 // DescribeVendor returns a vendor's description, which lists its settings and secrets.
-func DescribeVendor(vendor string) (adapter.Description, error) {
+func DescribeVendor(vendor string) (contract.Description, error) {
 	a, err := adapter.Lookup(vendor)
 	if err != nil {
-		return adapter.Description{}, problem.New(problem.IntegrationInvalid, "%v", err)
+		return contract.Description{}, problem.New(problem.IntegrationInvalid, "%v", err)
 	}
 	return a.Describe(), nil
 }
 
 // WrongText formats a validation error with the field's label.
-func WrongText(d adapter.Description, wrong problem.Field) string {
+func WrongText(d contract.Description, wrong problem.Field) string {
 	name := wrong.Field
-	for kind, fields := range map[string][]adapter.Field{api.SettingField: d.Settings, api.SecretField: d.Secrets} {
+	for kind, fields := range map[string][]contract.Field{api.SettingField: d.Settings, api.SecretField: d.Secrets} {
 		for _, f := range fields {
 			if kind+f.Name == wrong.Field {
 				name = f.Label
@@ -53,7 +54,7 @@ func WrongText(d adapter.Description, wrong problem.Field) string {
 }
 
 // HintOf returns the placeholder of a vendor's setting.
-func HintOf(f adapter.Field) string {
+func HintOf(f contract.Field) string {
 	switch {
 	case f.Default != "":
 		return f.Default

@@ -4,18 +4,18 @@ import (
 	"net/url"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // SupplierURL returns the URL of a supplier's page.
-func SupplierURL(owner wedding.Owner) string {
+func SupplierURL(owner facts.Owner) string {
 	return URL(SupplierPath, map[string]string{"owner": owner.String()})
 }
 
 // SupplierOf returns the supplier that an owner is or belongs to. It is nil for a couple.
-func SupplierOf(owner wedding.Owner) wedding.Owner {
-	if id := owner[wedding.SupplierVar]; id != "" {
-		return wedding.Owner{wedding.SupplierVar: id}
+func SupplierOf(owner facts.Owner) facts.Owner {
+	if id := owner[facts.SupplierVar]; id != "" {
+		return facts.Owner{facts.SupplierVar: id}
 	}
 	if owner.Couple() != "" {
 		return nil

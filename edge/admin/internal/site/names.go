@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -134,5 +134,5 @@ func (c CoupleRef) Subject(eventType string) string {
 
 // Workplace names the weddings that a person with an owner sees.
 func (srv *Server) Workplace(owner map[string]string) string {
-	return cmp.Or(srv.Config.API.AgencyName(owner), Sentence(cmp.Or(api.OwnerWords(owner), "all weddings")))
+	return cmp.Or(srv.Config.API.AgencyName(owner), Sentence(cmp.Or(registry.OwnerWords(owner), "all weddings")))
 }

@@ -8,9 +8,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 )
 
 // Sentence capitalizes the first letter of text.
@@ -118,7 +118,7 @@ func ReasonWords(reason string) string {
 		event.ReasonUnaffected:      "The change did not concern this person, or was part of a delay that they heard of separately.",
 		event.ReasonSuperseded:      "A newer update superseded this one.",
 		event.ReasonDisabled:        "The integration is disabled.",
-		actors.ReasonNoMapping:      "No mapping routes the event to this recipient any more.",
+		routing.ReasonNoMapping:     "No mapping routes the event to this recipient any more.",
 		event.ReasonDeleted:         "The integration was deleted while the delivery was pending.",
 		delivery.ReasonBusy:         "All connections of the mail account were in use. If the provider allows more, raise delivery.mailConnections.",
 		delivery.ReasonCanceled:     "The request was interrupted because the node stopped.",

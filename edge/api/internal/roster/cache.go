@@ -9,7 +9,7 @@ import (
 	"time"
 	"weak"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // cacheLife limits how long a lost notification leaves a name out of date, and how long an unused cache watches weddings.
@@ -127,7 +127,7 @@ func (c *agencyCache) read(ctx context.Context, source Source, suppliers []*supp
 		return err
 	}
 	for i, d := range details {
-		found[i].Details = Details{wedding.Fold(d.Name), wedding.Fold(d.Role), wedding.Fold(d.Phone)}
+		found[i].Details = Details{facts.Fold(d.Name), facts.Fold(d.Role), facts.Fold(d.Phone)}
 		found[i].workload = suppliers[i].workload
 		c.details[suppliers[i].Owner] = &found[i]
 	}

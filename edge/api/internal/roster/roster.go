@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 )
@@ -59,7 +59,7 @@ func New(view View, registered []*registry.Supplier) *Roster {
 		r.suppliers = append(r.suppliers, s)
 	}
 	for owner, workload := range view.Workloads {
-		r.suppliers = append(r.suppliers, supplier{Supplier: &registry.Supplier{Owner: owner, OwnerText: wedding.Fold(owner)}, workload: workload})
+		r.suppliers = append(r.suppliers, supplier{Supplier: &registry.Supplier{Owner: owner, OwnerText: facts.Fold(owner)}, workload: workload})
 	}
 	return r
 }
@@ -154,7 +154,7 @@ func (r *Roster) Suggest(search string, limit int) []string {
 		}
 		return s.name != "" && (s.isNamed(word) || r.hasRecord(s, hasWord))
 	})
-	search = wedding.Fold(search)
+	search = facts.Fold(search)
 	rank := func(s *supplier) int {
 		if strings.HasPrefix(s.name, search) {
 			return 0
@@ -186,7 +186,7 @@ func (r *Roster) Resembling(name string, addresses ...string) []string {
 			}
 		}
 	}
-	name = wedding.Fold(name)
+	name = facts.Fold(name)
 	var all []*supplier
 	for i, s := range r.suppliers {
 		if s.name != "" && (s.name == name || addressed[s.Owner]) {
@@ -199,7 +199,7 @@ func (r *Roster) Resembling(name string, addresses ...string) []string {
 
 // matching returns the suppliers who have every word of a search.
 func (r *Roster) matching(search string, has func(s *supplier, word string) bool) (all []*supplier) {
-	words := strings.Fields(wedding.Fold(search))
+	words := strings.Fields(facts.Fold(search))
 	for i := range r.suppliers {
 		if s := &r.suppliers[i]; !slices.ContainsFunc(words, func(word string) bool { return !has(s, word) }) {
 			all = append(all, s)

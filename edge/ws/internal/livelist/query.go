@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Query selects the weddings of a list.
 type Query struct {
-	Owner    wedding.Owner // empty for the planner
-	From, To string        // as in [wedding.Query]
-	Upcoming bool          // instead of dates: the weddings that are not over, including those without a date
+	Owner    facts.Owner // empty for the planner
+	From, To string      // as in [wedding.Query]
+	Upcoming bool        // instead of dates: the weddings that are not over, including those without a date
 
 	since string // the first date that is not over, if Upcoming is set; the Updater advances it
 }

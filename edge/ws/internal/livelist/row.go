@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/present"
 )
 
@@ -34,14 +35,14 @@ type content struct {
 	stored               *wedding.Entry
 	forPlanner, forOwner json.RawMessage
 
-	withdrawn    []wedding.Owner // the suppliers whose bookings are cancelled
+	withdrawn    []facts.Owner // the suppliers whose bookings are cancelled
 	forWithdrawn json.RawMessage
 }
 
 func (r *row) read(ctx context.Context, source Source) (content, error) {
 	w, err := source.Get(ctx, r.id)
 	merged := err == nil && w.Key() != r.key
-	if merged || errors.Is(err, wedding.ErrNotFound) {
+	if merged || errors.Is(err, facts.ErrNotFound) {
 		return content{loaded: true}, nil
 	}
 	if err != nil {
@@ -79,7 +80,7 @@ func (c content) itemFor(q Query) json.RawMessage {
 	if len(q.Owner) == 0 || (&wedding.Wedding{Agency: c.stored.Agency}).PlannedBy(q.Owner) {
 		return c.forPlanner
 	}
-	if slices.ContainsFunc(c.withdrawn, func(supplier wedding.Owner) bool { return supplier.Includes(q.Owner) }) {
+	if slices.ContainsFunc(c.withdrawn, func(supplier facts.Owner) bool { return supplier.Includes(q.Owner) }) {
 		return c.forWithdrawn
 	}
 	return c.forOwner
