@@ -21,7 +21,7 @@ var (
 	placeholder = regexp.MustCompile(`%.|\{\w+\}`)
 
 	// The guides and the portal have two languages, except for the pages that a message's link opens.
-	englishAndGerman = regexp.MustCompile(`/edge/(guides|portal)/`)
+	englishAndGerman = regexp.MustCompile(`/edge/(internal/guides|portal)/`)
 	linkPages        = regexp.MustCompile(`/portal/(confirm|facts|question|sheet|unsubscribe)[._]`)
 )
 
