@@ -51,7 +51,7 @@ func (s *System) actorsOf(ctx context.Context, node string, q observer.ActorQuer
 func missingReason(err error) string {
 	switch {
 	case errors.Is(err, peers.ErrUnsupported):
-		return "it runs an older release that cannot list them, or it is still starting"
+		return "it is still starting"
 	case errors.Is(err, peers.ErrUnreachable):
 		return "it is not reachable"
 	case errors.Is(err, context.DeadlineExceeded):

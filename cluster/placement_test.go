@@ -68,14 +68,6 @@ func TestWorkersTakeShardsFromCores(t *testing.T) {
 	}
 }
 
-func TestPredatesWorkers(t *testing.T) {
-	t.Parallel()
-	v := cluster.NewView(slices.Concat(upAs(cluster.Core, "old", 1, 0), upAs(cluster.Worker, "w", 1, 8))...)
-	if old := v.PredatesWorkers(); !slices.Equal(old, []string{"old1"}) || v.Owner(0) != "w1" {
-		t.Errorf("%q predate workers, and %q owns the first shard", old, v.Owner(0))
-	}
-}
-
 func TestWorkersGetEqualShares(t *testing.T) {
 	t.Parallel()
 	for _, shards := range []int{1, 8, 64, 256} {

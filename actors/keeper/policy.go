@@ -2,7 +2,6 @@ package keeper
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -108,10 +107,5 @@ func (s *Service) MinorFacts(agency string) []string { return s.Registry.Setting
 
 // BesideEarlierRelease reports whether a node of an earlier release is running.
 func (s *Service) BesideEarlierRelease() bool {
-	return s.Registry.Upgrade().Require(context.Background(), upgrade.Current, "") != nil
-}
-
-// Upgrading reports whether a node runs that does not know whose booking an ID names, or that a supplier is not coming.
-func (s *Service) Upgrading() bool {
-	return s.Registry.Upgrade().Require(context.Background(), upgrade.AfterA8549827, "keeping bookings apart") != nil
+	return s.Registry.Upgrade().Require(upgrade.Current, "") != nil
 }

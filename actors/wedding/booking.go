@@ -64,7 +64,7 @@ func (w *Wedding) bookingName(stated string, owner facts.Owner) string {
 		owner = p.Owner
 	}
 	own := facts.BookingOf(stated, owner)
-	separate := w.isOthersBooking(stated, owner) && !w.upgrading()             // an earlier release takes the whole name for the ID
+	separate := w.isOthersBooking(stated, owner)
 	if separate || w.Facts[own] != nil || facts.SharedName(stated) != stated { // an ID can imitate such a name
 		return own
 	}

@@ -275,26 +275,28 @@ func TestBookingsOfAnEarlierReleaseKeepTheirMeaning(t *testing.T) {
 	}
 }
 
-// midUpgrade is the policy of a cluster that still has a node of release 1.6.
-type midUpgrade struct{ *stage }
+// sharedBookingStage returns a wedding as release 1.6 stored it, with one booking for both suppliers.
+func sharedBookingStage(t *testing.T) *stage {
+	t.Helper()
+	s := duetStage(t)
+	s.book(byFlorist, "confirmed", `"bookingId":"1001"`)
+	for _, p := range s.Participants {
+		if p.ID == "band" {
+			p.Bookings = []string{"booking:1001"}
+		}
+	}
+	return s
+}
 
-func (midUpgrade) Upgrading() bool { return true }
-
-func TestBookingsShareTheirNameUntilAllNodesAreUpgraded(t *testing.T) {
+func TestACancellationSeparatesASharedBooking(t *testing.T) {
 	t.Parallel()
 	const id = `"bookingId":"1001"`
-	s := duetStage(t)
-	s.Obey(midUpgrade{s})
-	s.book(byFlorist, "confirmed", id)
-	s.book(byBand, "confirmed", id)
+	s := sharedBookingStage(t)
 	if got := s.View(nil).Bookings; len(got) != 1 || got[0].Fact != "booking:1001" {
 		t.Errorf("the bookings are %+v", got)
 	}
-	s.Obey(s)
 	s.book(byBand, "cancelled", id)
 	s.wantAbsent("band")
-
-	s.Obey(midUpgrade{s}) // a rollback begins
 	s.book(byBand, "confirmed", id)
 	s.wantAbsent()
 }
@@ -309,15 +311,12 @@ func TestAnEarlierCancellationIsMirroredAfterTheUpgrade(t *testing.T) {
 			t.Errorf("the notices are %+v, want %d", s.Notices, want)
 		}
 	}
-	s.Obey(midUpgrade{s})
 	wantReports(2)
 	s.book(byFlorist, "cancelled", "")
 	wantReports(1)
 	old := s.Mirror.Standings["florist"]
 	old.State, old.Reason = "unconfirmed", ""
 	s.Mirror.Standings["florist"] = old
-	wantReports(0)
-	s.Obey(s)
 	wantReports(1)
 }
 
@@ -368,10 +367,7 @@ func TestACancellationNeedsThePlannerWhateverItsID(t *testing.T) {
 
 func TestACancellationWithoutAnIDSparesASharedBooking(t *testing.T) {
 	t.Parallel()
-	s := duetStage(t)
-	s.Obey(midUpgrade{s})
-	s.book(byFlorist, "confirmed", `"bookingId":"1001"`)
-	s.book(byBand, "confirmed", `"bookingId":"1001"`)
+	s := sharedBookingStage(t)
 	s.book(byFlorist, "cancelled", "")
 	s.wantAbsent()
 	if got := s.Conflicts(); len(got) != 1 || got[0].Participant != "florist" || !s.DismissConflict(got[0].Fact) || len(s.Conflicts()) > 0 {

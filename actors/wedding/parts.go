@@ -79,7 +79,7 @@ func (w *Wedding) parts() *parts {
 		List: &w.Unsettled, Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Tracker: &p.tracker, Filter: &p.filter,
 	}
 	p.messenger = messaging.Messenger{
-		Queue: w.queue(), Recent: &p.recent, Sequence: &w.Sequence, Upgrading: w.upgrading,
+		Queue: w.queue(), Recent: &p.recent, Sequence: &w.Sequence,
 		Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Recipients: w.recipients(), Tracker: &p.tracker,
 		Filter: &p.filter, People: w.people(), Book: &p.book, Table: &p.table,
 	}

@@ -47,12 +47,6 @@ func (b boundPolicy) MinorFacts() []string {
 	return nil
 }
 
-// upgrading reports whether a node of release 1.6 may be the next to read the wedding.
-func (w *Wedding) upgrading() bool {
-	policy, ok := w.policy.(interface{ Upgrading() bool })
-	return ok && policy.Upgrading()
-}
-
 // isReachable reports whether a participant has a contact method on their own channels.
 func (w *Wedding) isReachable(p *team.Participant) bool {
 	policy, ok := w.policy.(interface {

@@ -1,7 +1,6 @@
 package journal_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"testing"
@@ -34,11 +33,6 @@ func TestDeprecatedNamesWork(t *testing.T) {
 	must(t, j.Exhume(t.Context(), letters[0].Seq))
 	if _, err := j.DeadLetter(t.Context(), letters[0].Seq); !isNotFound(err) {
 		t.Errorf("DeadLetter after Exhume: %v, want ErrNotFound", err)
-	}
-	ran := false
-	must(t, j.Leases().Hold(t.Context(), "job", func(context.Context) error { ran = true; return nil }))
-	if !ran {
-		t.Error("Hold did not call its function")
 	}
 }
 

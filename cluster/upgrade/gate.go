@@ -5,7 +5,6 @@
 package upgrade
 
 import (
-	"context"
 	"fmt"
 	"strings"
 )
@@ -15,14 +14,8 @@ type Level uint8
 
 // The levels, oldest first. A release adds one if its predecessor would ignore or undo part of a request.
 const (
-	Unannounced   Level = iota // release 1.3 or earlier
-	Earliest                   // release 1.2 or earlier
-	After6fb8f1f3              // has contacts, run sheets, remarks, agencies and people
-	After84fabde1              // announces its level
-	After7d8ab4b2              // reads format 2 of the log
-	AfterA141b95b              // keeps the links between weddings and vendors' records
-	AfterA8549827              // keeps two suppliers' bookings with one ID apart
-	After475938d1              // lets only updates and declared types change a wedding
+	AfterA8549827 Level = 6 // release 1.7, the oldest that can run beside this one
+	After475938d1 Level = 7 // lets only updates and declared types change a wedding
 
 	// Current is the level of this program.
 	Current = After475938d1
@@ -30,13 +23,9 @@ const (
 
 // Node is a running node.
 type Node struct {
-	Name        string
-	Incarnation uint64 // changes with each start
-	Level       Level
+	Name  string
+	Level Level
 }
-
-// Probe asks a node that announces no level. No Gate calls it, because nodes no longer run beside release 1.3.
-type Probe func(ctx context.Context, node string) (Level, error)
 
 // UnfinishedError means that a request was refused, without any effect, because some nodes are too old for it.
 type UnfinishedError struct {
@@ -54,13 +43,13 @@ type Gate struct {
 	nodes func() []Node
 }
 
-// NewGate returns a Gate. nodes lists the running nodes, and must not block. The Probe is ignored.
-func NewGate(nodes func() []Node, _ Probe) *Gate {
+// NewGate returns a Gate. nodes lists the running nodes, and must not block.
+func NewGate(nodes func() []Node) *Gate {
 	return &Gate{nodes: nodes}
 }
 
 // Require returns an *UnfinishedError unless every running node has reached a level. It does not block.
-func (g *Gate) Require(_ context.Context, level Level, feature string) error {
+func (g *Gate) Require(level Level, feature string) error {
 	if g == nil {
 		return nil
 	}

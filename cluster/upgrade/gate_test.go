@@ -12,7 +12,7 @@ import (
 func wantOlder(t *testing.T, gate *upgrade.Gate, level upgrade.Level, want string) {
 	t.Helper()
 	got := ""
-	if refused, ok := errors.AsType[*upgrade.UnfinishedError](gate.Require(t.Context(), level, "dancing")); ok {
+	if refused, ok := errors.AsType[*upgrade.UnfinishedError](gate.Require(level, "dancing")); ok {
 		got = strings.Join(refused.Nodes, " ")
 	}
 	if got != want {
@@ -24,8 +24,8 @@ func TestGateNamesOlderNodes(t *testing.T) {
 	t.Parallel()
 	wantOlder(t, nil, upgrade.Current, "")
 	nodes := func() []upgrade.Node {
-		return []upgrade.Node{{Name: "ash"}, {Name: "elm"}, {Name: "fir", Level: upgrade.After84fabde1}, {Name: "oak", Level: upgrade.Current + 1}}
+		return []upgrade.Node{{Name: "ash"}, {Name: "elm"}, {Name: "fir", Level: upgrade.AfterA8549827}, {Name: "oak", Level: upgrade.Current + 1}}
 	}
-	wantOlder(t, upgrade.NewGate(nodes, nil), upgrade.After7d8ab4b2, "ash elm fir")
-	wantOlder(t, upgrade.NewGate(nodes, nil), upgrade.After6fb8f1f3, "ash elm")
+	wantOlder(t, upgrade.NewGate(nodes), upgrade.After475938d1, "ash elm fir")
+	wantOlder(t, upgrade.NewGate(nodes), upgrade.AfterA8549827, "ash elm")
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -9,16 +8,11 @@ import (
 	"net/url"
 	"path/filepath"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/outbox"
-	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -178,42 +172,6 @@ func TestOutboxGuardStrandsNoHeldRow(t *testing.T) {
 	p.has(p.get("weddings/w1"), `"place":"Loft"`, `"guestCount":2010`)
 	p.has(p.get("weddings/w3"), `"place":"Pier"`)
 	p.wantWaiting(4, "remove participant")
-}
-
-func TestOutboxGuardHoldsNothingBesideAnOlderNode(t *testing.T) {
-	t.Parallel()
-	db, n := startOutbox(t), startNode(t, testConfig(t))
-	var upgraded, noHold atomic.Bool
-	c := outbox.Config{Log: n.Journal, Weddings: n.System.Weddings(), Now: n.Now}
-	c.Upgrade = upgrade.NewGate(func() []upgrade.Node {
-		if upgraded.Load() {
-			return []upgrade.Node{{Name: "elm", Level: upgrade.Current}}
-		}
-		return []upgrade.Node{{Name: "elm", Level: upgrade.AfterA141b95b}}
-	}, nil)
-	c.Mirror = func(_ context.Context, w mirror.Writes) ([]error, error) {
-		noHold.Store(w.NoHold)
-		return nil, nil
-	}
-	var err error
-	if c.Database, err = outbox.ParseDSN(db.nodeDSN()); err != nil {
-		t.Fatal(err)
-	}
-	if c.Receipts, err = n.Journal.KV(t.Context(), "seen"); err != nil {
-		t.Fatal(err)
-	}
-	db.exec(`DELETE FROM wedsync.outbox`)
-	var running sync.WaitGroup
-	t.Cleanup(running.Wait)
-	running.Go(func() { outbox.New(c).Run(t.Context()) })
-	for _, finished := range []bool{false, true} {
-		upgraded.Store(finished)
-		db.exec(`SELECT wedsync.set_wedding('autumn', '{"place": "Barn"}')`)
-		db.waitDrained()
-		if noHold.Load() == finished {
-			t.Errorf("the upgrade is finished: %t; NoHold is %t", finished, noHold.Load())
-		}
-	}
 }
 
 // page returns an admin page.

@@ -18,7 +18,6 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
@@ -49,7 +48,6 @@ type Config struct {
 	ClassOf  func(...*event.Event) priority.Class              // optional; without it, all rows keep their order
 	Erased   func(context.Context) (privacy.Tombstones, error) // optional
 	HasRoom  func(context.Context) bool                        // optional; without it, writes that lacked room stay set aside
-	Upgrade  *upgrade.Gate                                     // optional
 	Metrics  prometheus.Registerer                             // optional
 	Logger   zerolog.Logger
 

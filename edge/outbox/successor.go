@@ -42,9 +42,6 @@ func (s *session) mirror(ctx context.Context, writes mirror.Writes) (refusals []
 // findPredecessor returns the key of a wedding whose removal waits, if some writes create one with its couple and start. Otherwise it
 // returns "".
 func (s *session) findPredecessor(ctx context.Context, writes mirror.Writes) (string, error) {
-	if writes.NoHold && !slices.ContainsFunc(writes.List, func(w mirror.Write) bool { return w.Held }) {
-		return "", nil
-	}
 	var couple, start string
 	for _, w := range writes.List {
 		if w.Operation == "set_wedding" { // a field that is missing or no text keeps the earlier value

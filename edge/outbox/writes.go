@@ -14,7 +14,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
@@ -198,7 +197,6 @@ func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[s
 	}
 	refusals = map[string]error{}
 	writes := mirror.Writes{Quiet: c.quiet(), OneOfMany: c.oneOfMany, Interrupted: c.interrupted(), Tombstones: erased}
-	writes.NoHold = s.cfg.Upgrade.Require(ctx, upgrade.AfterA8549827, "holding a write") != nil
 	reading := &writes.Reading
 	reading.Subject, reading.Tables, reading.Outdated, reading.At = c.subject, c.tables, c.outdated, time.Now()
 	var sent []row

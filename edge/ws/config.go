@@ -75,10 +75,6 @@ type Config struct {
 	Publisher Publisher
 	Nodes     Nodes  // nil on a single node
 	Node      string // this node's name in the cluster; empty on a single node
-	// Upgraded has no effect.
-	//
-	// Deprecated: Nodes no longer run beside release 1.1, which needed it.
-	Upgraded func() bool
 	// Revocations rejects tokens before they expire. It may be nil.
 	Revocations Revocations
 	// Weddings provides the state of channels such as wedsync:wedding:c1. If it is nil, those channels stay empty.

@@ -19,7 +19,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // MaxDetail limits the length of a stored vendor error message, in bytes.
@@ -57,19 +56,18 @@ func (s *Service) Deliver(ctx context.Context, conn contract.Connection, d *even
 		a.Told.Written = writer.Written()
 	}
 	if a.Record != nil && a.Attempt.Duration > 0 { // the vendor was called
-		a.Record.Message = s.transcribe(ctx, conn, d)
+		a.Record.Message = s.transcribe(conn, d)
 	}
 }
 
-// transcribe returns the text of a message to a person. It returns nil during an upgrade, because an older node's erasure
-// would miss the text.
-func (s *Service) transcribe(ctx context.Context, conn contract.Connection, d *event.Delivery) *event.Transcript {
+// transcribe returns the text of a message to a person, or nil.
+func (s *Service) transcribe(conn contract.Connection, d *event.Delivery) *event.Transcript {
 	t := adapter.Transcribe(conn, d)
 	if t == nil {
 		return nil
 	}
 	entry, ok := s.Registry.Lookup(d.Integration)
-	if !ok || s.Registry.Upgrade().Require(ctx, upgrade.AfterA8549827, "recording messages") != nil {
+	if !ok {
 		return nil
 	}
 	t.To = s.Weddings.ContactAt(&entry.Integration, tracking.Address{To: d.Recipient})

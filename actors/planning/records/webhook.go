@@ -81,7 +81,7 @@ func (s *Service) decodeBooking(ctx context.Context, in *event.Integration, book
 
 // canRead reports whether a webhook can wait for a read of its record.
 func (s *Service) canRead(w *wedding.Wedding, integration string, change record.Change) bool {
-	if change.Created || change.Deleted || s.Upgrading() {
+	if change.Created || change.Deleted {
 		return false
 	}
 	return w.Records[integration] == change.Record && tracking.WasSent(w.Peek(tracking.Address{Integration: integration}))

@@ -16,8 +16,6 @@ type Messenger struct {
 	Recent   *RecentChanges
 	Sequence *int // the wedding's, for iCalendar
 
-	Upgrading func() bool // whether a node of an earlier release is running
-
 	Snapshot   *brief.Snapshot
 	Facts      facts.Set
 	Team       team.Team

@@ -60,19 +60,11 @@ func (ms *Messenger) ReportStates(dir reach.Directory, m *Mirror, scope string, 
 	current, answerOf := ms.mirroredStates(dir, m)
 	for _, id := range slices.Sorted(maps.Keys(current)) {
 		certain := restored.IsZero() || current[id].State == stateRemoved || max(current[id].Answered, m.Standings[id].Answered) > restored.UnixMicro()
-		changed := current[id] != m.Standings[id] && !ms.awaitsUpgrade(m.Standings[id], current[id])
+		changed := current[id] != m.Standings[id]
 		if certain && changed && !ms.Queue.Crowded() {
 			ms.reportState(m, id, current[id], answerOf[id], now)
 		}
 	}
-}
-
-// awaitsUpgrade reports whether a state only renames a cancellation that has been reported. A node of an earlier release would report
-// the old name again.
-func (ms *Messenger) awaitsUpgrade(reported, s MirroredState) bool {
-	known := reported.Person == s.Person && reported.Need == s.Need
-	renamed := s.Reason == string(tracking.BookingCancelled) && reported.Reason != s.Reason
-	return known && renamed && ms.Upgrading()
 }
 
 // mirroredStates returns the mirrored state and the answer of each participant who is active or was last reported as active, by ID.

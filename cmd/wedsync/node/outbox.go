@@ -45,7 +45,7 @@ func (n *Node) openOutbox(context.Context) (err error) {
 	c := outbox.Config{
 		Log: n.Journal, Ingest: n.Ingest, Receipts: n.buckets.answers.Patient(), Erased: n.System.Weddings().Tombstones, ClassOf: n.System.ClassOf,
 		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"), AutoApprove: n.cfg.Outbox.AutoApprove,
-		HasRoom: n.hasRoomForWrites, Upgrade: n.Registry.Upgrade(), Reconfigured: n.Registry.Remapped, HasMessages: n.hasMessages,
+		HasRoom: n.hasRoomForWrites, Reconfigured: n.Registry.Remapped, HasMessages: n.hasMessages,
 	}
 	c.Mirror = func(ctx context.Context, w mirror.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
 	c.Subjects = func(ctx context.Context) ([]string, error) { return n.api.MirroredSubjects(ctx) }

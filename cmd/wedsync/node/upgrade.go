@@ -13,14 +13,14 @@ func (n *Node) upgradeGate() *upgrade.Gate {
 	if n.peers == nil {
 		return nil
 	}
-	return upgrade.NewGate(n.runningNodes, nil)
+	return upgrade.NewGate(n.runningNodes)
 }
 
 // runningNodes lists the members that have finished starting.
 func (n *Node) runningNodes() (nodes []upgrade.Node) {
 	for _, m := range n.members.View().Members() {
 		if m.Endpoints.Peers != "" {
-			nodes = append(nodes, upgrade.Node{Name: m.Name, Incarnation: m.Incarnation, Level: upgrade.Level(m.Level)})
+			nodes = append(nodes, upgrade.Node{Name: m.Name, Level: upgrade.Level(m.Level)})
 		}
 	}
 	return nodes

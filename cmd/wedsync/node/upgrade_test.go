@@ -19,7 +19,7 @@ import (
 func TestNodeRefusesToJoinAnOldRelease(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	for release, level := range map[string]upgrade.Level{"1.3": upgrade.Unannounced, "1.5": upgrade.After7d8ab4b2, "1.6": upgrade.AfterA141b95b} {
+	for release, level := range map[string]upgrade.Level{"1.3": 0, "1.5": 4, "1.6": 5} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			checkRefusalBeside(t, level)

@@ -24,9 +24,6 @@ func (p *plan) holdsAll(writes Writes, v verdict, rest []step) bool {
 	if slices.ContainsFunc(writes.List, func(w Write) bool { return w.Held }) {
 		return true
 	}
-	if writes.NoHold {
-		return false
-	}
 	earlier := writes.allWaiting()
 	if slices.ContainsFunc(v.waiting, func(r OutboxRemoval) bool { return !earlier.has(r) }) {
 		return true

@@ -42,8 +42,6 @@ type Writes struct {
 	Tombstones privacy.Tombstones
 	// Guard is optional. Without it, no removal waits.
 	Guard Guard
-	// NoHold is set while a node runs that would misread held writes. Removals then wait alone, unless a write is held already.
-	NoHold bool
 
 	heldAt map[string]uint64 // the result of heldFacts for the given writes
 }
