@@ -21,7 +21,7 @@ func (s *System) checkSettled(ctx context.Context) error {
 	if err := s.cfg.Journal.CaughtUp(ctx); err != nil {
 		return err
 	}
-	if pending := s.cfg.Registry.PendingContacts(); len(pending) > 0 {
+	if pending := s.cfg.Registry.Contacts.Pending(); len(pending) > 0 {
 		return fmt.Errorf("the changes of %d contacts are not complete", len(pending))
 	}
 	return s.weddings.Index.Await(ctx)

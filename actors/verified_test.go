@@ -120,7 +120,7 @@ func TestChangeWhileTheNodeIsDownReachesItsWeddings(t *testing.T) {
 		"a deletion": func(c *chasing) { c.check(c.registry.DeleteMapping(c.t.Context(), "mail")) },
 		"a contact's role": func(c *chasing) {
 			florist := &registry.Contact{V: event.Version, Owner: map[string]string{"supplierId": "1"}, Role: "florist"}
-			c.check(c.registry.PutContact(c.t.Context(), florist))
+			c.check(c.registry.Contacts.Put(c.t.Context(), florist))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -195,7 +195,7 @@ func TestStartComparesAWeddingThatHasChanged(t *testing.T) {
 func TestStartComparesAWeddingWhoseChannelHasMovedToAnAgency(t *testing.T) {
 	t.Parallel()
 	c := newChasing(t, messaging.Reminders{})
-	c.check(c.registry.Change(t.Context(), "iris", func(*registry.Stored) error { return nil }))
+	c.check(c.registry.Settings.Change(t.Context(), "iris", func(*registry.Stored) error { return nil }))
 	owner := facts.Owner{"supplierId": event.AgencyID("iris", "1")}
 	mail, _ := c.registry.Lookup("mail")
 	in := mail.Copy()

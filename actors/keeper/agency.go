@@ -57,7 +57,7 @@ func (s *Service) AgencyFor(key string, match registry.Match, channel string) st
 	if e == nil || e.Agency == "" {
 		return ""
 	}
-	channelOwner, _ := s.Registry.OwnerOf(channel)
+	channelOwner, _ := s.Registry.Owners.Of(channel)
 	if !e.Admits(viewer(match, &facts.Statement{ChannelOwner: channelOwner})) {
 		return ""
 	}

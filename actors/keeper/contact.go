@@ -20,7 +20,7 @@ func (d *Directory) inContactOrder(p *team.Participant, methods []tracking.Metho
 	if len(methods) < 2 {
 		return methods
 	}
-	if c := d.Registry.Contact(registry.ContactID(p.Owner)); c != nil {
+	if c := d.Registry.Contacts.Get(registry.ContactID(p.Owner)); c != nil {
 		for i := range methods {
 			methods[i].Preferred = methods[i].Kind == c.Prefers
 		}
@@ -40,7 +40,7 @@ func (d *Directory) inContactOrder(p *team.Participant, methods []tracking.Metho
 
 // Complete fills in a participant's name from the contact, and replaces a number that has been corrected.
 func (d *Directory) Complete(p *team.Participant, methods []tracking.Method) *team.Participant {
-	c := d.Registry.Contact(registry.ContactID(p.Owner))
+	c := d.Registry.Contacts.Get(registry.ContactID(p.Owner))
 	if c == nil {
 		return p
 	}

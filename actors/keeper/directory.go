@@ -132,7 +132,7 @@ func (d *Directory) Describe(a tracking.Address) (tracking.Method, bool) {
 	if ok {
 		return m, m.Kind != ""
 	}
-	if entry, ok := d.Registry.Lookup(a.Integration); ok && !d.Registry.Obsolete(a.Integration) {
+	if entry, ok := d.Registry.Lookup(a.Integration); ok && !d.Registry.Contacts.Obsolete(a.Integration) {
 		in := &entry.Integration
 		if vendor, err := adapter.Lookup(in.Vendor); err == nil && !vendor.Describe().Internal {
 			m = tracking.Method{Address: a, Kind: KindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}

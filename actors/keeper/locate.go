@@ -169,7 +169,7 @@ func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
 		return nil
 	}
 	k.w.ChooseRecordKey(func(record string) bool { return k.Index.RecordKeyTaken(record, k.id) })
-	if agency := event.AgencyOfID(n.ID); agency != "" && k.Registry.Stored(agency) != nil {
+	if agency := event.AgencyOfID(n.ID); agency != "" && k.Registry.Settings.Stored(agency) != nil {
 		k.w.Agency = agency
 	}
 	return nil

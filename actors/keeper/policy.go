@@ -16,7 +16,7 @@ import (
 )
 
 // TimeZone implements wedding.Policy.
-func (s *Service) TimeZone(agency string) string { return s.Registry.SettingsOf(agency).TimeZone }
+func (s *Service) TimeZone(agency string) string { return s.Registry.Settings.Of(agency).TimeZone }
 
 // HasCalendar reports whether the participant with a key may have a connected calendar.
 func (s *Service) HasCalendar(person string) bool {
@@ -67,21 +67,21 @@ func (s *Service) IsReachable(p *team.Participant) bool {
 
 // Reminds reports whether reminders are on for the weddings of an agency, or of none.
 func (s *Service) Reminds(agency string) bool {
-	if own := s.Registry.Stored(agency); agency != "" && own != nil && own.Settings.Reminders != nil {
+	if own := s.Registry.Settings.Stored(agency); agency != "" && own != nil && own.Settings.Reminders != nil {
 		return *own.Settings.Reminders
 	}
-	return s.Reminders.Enabled || s.Registry.Settings().Reminds()
+	return s.Reminders.Enabled || s.Registry.Settings.Installation().Reminds()
 }
 
 // factOwners returns the owners of facts in the weddings of an agency, or of none. The installation's MovedBy counts only if
 // FactOwners names neither the start nor the status.
 func (s *Service) factOwners(agency string) map[string]string {
-	settings, owners := s.Registry.SettingsOf(agency), s.FactOwners
+	settings, owners := s.Registry.Settings.Of(agency), s.FactOwners
 	if settings.FactOwners != nil {
 		owners = settings.FactOwners
 	}
 	by := settings.MovedBy
-	if by == "" || by == s.Registry.Settings().MovedBy && owners[facts.Start]+owners[facts.Status] != "" {
+	if by == "" || by == s.Registry.Settings.Installation().MovedBy && owners[facts.Start]+owners[facts.Status] != "" {
 		return owners
 	}
 	owners = maps.Collect(maps.All(owners))
@@ -96,14 +96,16 @@ func (s *Service) factOwners(agency string) map[string]string {
 
 // LinkPrefix returns the URL of the page for confirming without its token, or "" if it is unknown.
 func (s *Service) LinkPrefix() string {
-	if url := s.Registry.Settings().URL; url != "" {
+	if url := s.Registry.Settings.Installation().URL; url != "" {
 		return url + "/c/"
 	}
 	return *cmp.Or(s.linkPrefix.Load(), new(""))
 }
 
 // MinorFacts returns the facts whose changes are minor by default in the weddings of an agency, or of none.
-func (s *Service) MinorFacts(agency string) []string { return s.Registry.SettingsOf(agency).MinorFacts }
+func (s *Service) MinorFacts(agency string) []string {
+	return s.Registry.Settings.Of(agency).MinorFacts
+}
 
 // BesideEarlierRelease reports whether a node of an earlier release is running.
 func (s *Service) BesideEarlierRelease() bool {

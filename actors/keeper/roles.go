@@ -11,7 +11,7 @@ var _ team.Contacts = (*Service)(nil)
 
 // ContactRole implements team.Contacts.
 func (s *Service) ContactRole(person string) string {
-	if c := s.Registry.Contact(registry.ContactID(event.OwnerOfTenant(person))); c != nil {
+	if c := s.Registry.Contacts.Get(registry.ContactID(event.OwnerOfTenant(person))); c != nil {
 		return c.Role
 	}
 	return ""

@@ -25,7 +25,7 @@ const (
 // checkShare returns an *event.OwnerLimitError if an agency has used up its share, or all but the reserve unless it may use that.
 func (s *Service) checkShare(agency string, mayUseReserve bool) error {
 	limited := s.SharePercent > 0 && s.SharePercent < 100
-	if !limited || agency == "" || s.Registry.Stored(agency) == nil {
+	if !limited || agency == "" || s.Registry.Settings.Stored(agency) == nil {
 		return nil
 	}
 	limit := s.Journal.Weddings().Capacity() / 100 * int64(s.SharePercent)

@@ -14,7 +14,7 @@ func (s *Service) Statement(ev *event.Event) *facts.Statement {
 	if ev.Source == event.SystemSource {
 		return nil
 	}
-	owner, vars := s.Registry.OwnerOf(ev.Channel)
+	owner, vars := s.Registry.Owners.Of(ev.Channel)
 	var parsed *parsedEvent
 	if hasCopies(ev) {
 		parsed = s.parsed.lock(ev)
@@ -133,7 +133,7 @@ func systemAuthor(in *event.Integration, channel string, channelOwner facts.Owne
 func (s *Service) poses(ev *event.Event, author facts.Owner) bool {
 	byOwnersKey := ev.Source == "api" && ev.Sender != ""
 	proven := ev.Sender == event.SenderOf(author) && author.Couple() == "" // a venue that adds a coupleId is the same sender as the couple
-	return byOwnersKey && !proven && s.Registry.CapturedByOwner(ev.Channel)
+	return byOwnersKey && !proven && s.Registry.Owners.CapturedByOwner(ev.Channel)
 }
 
 // channelAuthor returns the author of an event whose sender is known only to have access to its channel.

@@ -173,7 +173,7 @@ func isTransmitted(vendor, secret string) bool {
 // enteredFor returns the addresses that the stored secrets were entered for, if in adds a different address.
 // Otherwise it returns nil.
 func (r *Registry) enteredFor(in *event.Integration) []string {
-	was := r.secretsOf(in.ID)
+	was := r.Secrets.snapshot(in.ID)
 	if was.entry == nil || was.sealed == nil {
 		return nil
 	}
@@ -187,9 +187,9 @@ func (r *Registry) enteredFor(in *event.Integration) []string {
 	return entered
 }
 
-// recordSecretAddresses records that the secrets were entered for the addresses in to.
-func (r *Registry) recordSecretAddresses(ctx context.Context, id string, to []string) error {
-	return r.change(ctx, id, func(in *event.Integration) bool {
+// recordAddresses records that the secrets were entered for the addresses in to.
+func (v *SecretStore) recordAddresses(ctx context.Context, id string, to []string) error {
+	return v.r.change(ctx, id, func(in *event.Integration) bool {
 		was := in.SecretsFor
 		if in.SecretsFor = to; slices.Equal(to, addresses(in)) {
 			in.SecretsFor = nil

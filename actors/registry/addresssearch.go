@@ -7,15 +7,15 @@ import (
 	"unicode"
 )
 
-// OwnersMentioning returns the owners, as from [event.TenantOf], of the addresses that may contain a word, whatever
+// Mentioning returns the owners, as from [event.TenantOf], of the addresses that may contain a word, whatever
 // its case and accents, or that may be a spelling of to, unless that is empty. It can return others too. It decodes no integration.
-func (r *Registry) OwnersMentioning(word, to string) map[string]bool {
+func (o *Owners) Mentioning(word, to string) map[string]bool {
 	wanted := [][]byte{appendAlphanumeric(nil, []byte(word))}
 	if to != "" {
 		wanted = append(wanted, fragmentOf(to))
 	}
 	var groups []string // of each record
-	records := r.stored(func(s *slot) bool {
+	records := o.r.stored(func(s *slot) bool {
 		if s.account != "" {
 			groups = append(groups, s.group)
 		}

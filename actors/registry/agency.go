@@ -7,8 +7,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// An integration of an agency, or of one of its own contacts, receives no event about a wedding that is not the agency's.
-// Such an event does not even match, because the record of a skipped delivery would name the wedding.
+// Agencies keeps agencies apart. An integration of an agency, or of one of its own contacts, receives no event about a wedding
+// that is not the agency's. Such an event does not even match, because the record of a skipped delivery would name the wedding.
+type Agencies struct{ r *Registry }
 
 // Weddings knows the stored weddings. Its methods must not block.
 type Weddings interface {
@@ -21,16 +22,16 @@ type Weddings interface {
 // UseWeddings sets the stored weddings. Without them, an agency has only the weddings whose IDs it has chosen.
 func (r *Registry) UseWeddings(w Weddings) { r.weddings.Store(&w) }
 
-// AgencyOf returns the existing agency to which an integration belongs, or "".
-func (r *Registry) AgencyOf(in *event.Integration) (agency string) {
-	if !r.hasAgencies.Load() {
+// Of returns the existing agency to which an integration belongs, or "".
+func (as *Agencies) Of(in *event.Integration) (agency string) {
+	if !as.r.Settings.hasAgencies.Load() {
 		return ""
 	}
 	for name, id := range in.Principal() {
 		if name != event.AgencyVar {
 			id = event.AgencyOfID(id)
 		}
-		if id > agency && r.Stored(id) != nil { // the largest, so that the result does not depend on map order
+		if id > agency && as.r.Settings.Stored(id) != nil { // the largest, so that the result does not depend on map order
 			agency = id
 		}
 	}
@@ -46,17 +47,17 @@ type subject struct {
 }
 
 // subjectOf returns the zero subject if there are no agencies. The caller must not hold r.mu.
-func (r *Registry) subjectOf(ev *event.Event) subject {
-	if !r.hasAgencies.Load() || event.IsPlannerChannel(ev.Channel) { // see event.MayPlan
+func (as *Agencies) subjectOf(ev *event.Event) subject {
+	if !as.r.Settings.hasAgencies.Load() || event.IsPlannerChannel(ev.Channel) { // see event.MayPlan
 		return subject{}
 	}
 	s := subject{channelAgency: event.AgencyOfChannel(ev.Channel), authorAgency: event.AgencyOf(ev.Author)}
-	names := r.weddingNames(ev)
+	names := as.weddingNames(ev)
 	if len(names) == 0 {
 		return s
 	}
 	s.aboutWedding, s.weddingAgency = true, event.AgencyOfID(names[0].ID)
-	if weddings := r.weddings.Load(); weddings != nil {
+	if weddings := as.r.weddings.Load(); weddings != nil {
 		s.weddingAgency = (*weddings).AgencyOfNames(names)
 		if ev.RoutedAgency != "" && !(*weddings).Has(names[0]) { // a deleted wedding has not left its agency
 			s.weddingAgency = ev.RoutedAgency
@@ -65,15 +66,15 @@ func (r *Registry) subjectOf(ev *event.Event) subject {
 	return s
 }
 
-// WeddingAgencyOn returns the agency of the wedding that a channel names, or "". Of all that decides the channel's matches,
+// OfWeddingOn returns the agency of the wedding that a channel names, or "". Of all that decides the channel's matches,
 // only this is not in [Registry.Fingerprint].
-func (r *Registry) WeddingAgencyOn(channel string) string {
-	return r.subjectOf(&event.Event{Channel: channel, Payload: []byte(`{}`)}).weddingAgency
+func (as *Agencies) OfWeddingOn(channel string) string {
+	return as.subjectOf(&event.Event{Channel: channel, Payload: []byte(`{}`)}).weddingAgency
 }
 
 // weddingNames returns the names of an event's wedding, including those that only the mappings or the channel reveal.
-func (r *Registry) weddingNames(ev *event.Event) []event.WeddingName {
-	_, vars := r.OwnerOf(ev.Channel)
+func (as *Agencies) weddingNames(ev *event.Event) []event.WeddingName {
+	_, vars := as.r.Owners.Of(ev.Channel)
 	if names := ev.WeddingNames(vars); len(names) > 0 || vars != nil {
 		return names
 	}
@@ -91,8 +92,8 @@ func updatesWedding(channel string) bool {
 
 // OtherAgency reports whether an integration belongs to an agency that must not receive the event.
 func (r *Registry) OtherAgency(ev *event.Event, in *event.Integration) bool {
-	agency := r.AgencyOf(in)
-	return agency != "" && !r.subjectOf(ev).reaches(agency, in)
+	agency := r.Agencies.Of(in)
+	return agency != "" && !r.Agencies.subjectOf(ev).reaches(agency, in)
 }
 
 // reaches reports whether an integration that belongs to an agency may receive the event.
@@ -110,13 +111,13 @@ func (s subject) reaches(agency string, in *event.Integration) bool {
 	return s.authorAgency == agency || in.Owner[event.AgencyVar] == ""
 }
 
-// withinAgencies removes the matches whose agencies must not receive the event.
-func (r *Registry) withinAgencies(s subject, found []Match) []Match {
+// filter removes the matches whose agencies must not receive the event.
+func (as *Agencies) filter(s subject, found []Match) []Match {
 	if s == (subject{}) {
 		return found
 	}
 	return slices.DeleteFunc(found, func(m Match) bool {
-		agency := r.AgencyOf(&m.Entry.Integration)
+		agency := as.Of(&m.Entry.Integration)
 		return agency != "" && !s.reaches(agency, &m.Entry.Integration)
 	})
 }
@@ -139,25 +140,25 @@ func (r *route) takes(channel string, s subject) bool {
 }
 
 // DependsOnAssignment reports whether the matches of an event may depend on which agency its wedding is assigned to.
-func (r *Registry) DependsOnAssignment(ev *event.Event) bool {
-	if !r.hasAgencies.Load() || event.IsPlannerChannel(ev.Channel) || !r.mapsToAgency(ev) {
+func (as *Agencies) DependsOnAssignment(ev *event.Event) bool {
+	if !as.r.Settings.hasAgencies.Load() || event.IsPlannerChannel(ev.Channel) || !as.mapsToAgency(ev) {
 		return false
 	}
-	names := r.weddingNames(ev)
+	names := as.weddingNames(ev)
 	return len(names) > 0 && event.AgencyOfID(names[0].ID) == ""
 }
 
 // mapsToAgency reports whether a mapping leads from the event to an integration that gets only its agency's weddings.
-func (r *Registry) mapsToAgency(ev *event.Event) bool {
+func (as *Agencies) mapsToAgency(ev *event.Event) bool {
 	segments := strings.Split(ev.Channel, ":")
 	foreign := subject{channelAgency: event.AgencyOfChannel(ev.Channel), aboutWedding: true}
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return slices.ContainsFunc(r.index.match(segments, ev.Type, nil), func(route *route) bool {
+	as.r.mu.RLock()
+	defer as.r.mu.RUnlock()
+	return slices.ContainsFunc(as.r.index.match(segments, ev.Type, nil), func(route *route) bool {
 		if route.agency != "" {
 			return updatesWedding(ev.Channel)
 		}
-		all := r.index.appendMatches(route, segments, ev.Type, nil)
-		return len(r.withinAgencies(foreign, all)) < len(all)
+		all := as.r.index.appendMatches(route, segments, ev.Type, nil)
+		return len(as.filter(foreign, all)) < len(all)
 	})
 }

@@ -21,9 +21,9 @@ func (r *Registry) ReachesPerson(owner map[string]string) bool {
 	return false
 }
 
-// ReachesPlanner reports whether a supplier's refusal is sent to any recipient, at a wedding of an agency or of the installation.
-func (r *Registry) ReachesPlanner(agency string) bool {
+// Reachable reports whether a supplier's refusal is sent to any recipient, at a wedding of an agency or of the installation.
+func (p *Planners) Reachable(agency string) bool {
 	refusal := &event.Event{Channel: event.PlannerChannelOf(agency) + "any", Type: event.WeddingDeclined, Payload: json.RawMessage(`{}`)}
-	chosen, conditional := r.Explain(refusal)
+	chosen, conditional := p.r.Explain(refusal)
 	return len(chosen)+len(conditional) > 0
 }

@@ -50,14 +50,14 @@ func TestOwnersInCustomCategoriesAreRecognized(t *testing.T) {
 	put(t, r, inCategory("flowers", "oldbarn", "florist"))
 	put(t, r, inCategory("cakes", "oldbarn", "baker"))
 	for _, id := range []string{"flowers", "cakes"} {
-		if owner, _ := r.OwnerOf("supplier:jobs:oldbarn"); owner["supplierId"] != "oldbarn" {
+		if owner, _ := r.Owners.Of("supplier:jobs:oldbarn"); owner["supplierId"] != "oldbarn" {
 			t.Errorf("before %s is deleted, the owner is %v", id, owner)
 		}
 		if err := r.Delete(t.Context(), id); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if owner, _ := r.OwnerOf("supplier:jobs:oldbarn"); owner != nil {
+	if owner, _ := r.Owners.Of("supplier:jobs:oldbarn"); owner != nil {
 		t.Errorf("without integrations, the owner is %v", owner)
 	}
 }

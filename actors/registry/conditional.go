@@ -36,7 +36,7 @@ func (c Conditional) DeleteMapping(ctx context.Context, id string) error {
 
 // Delete is like [Registry.Delete], but removes the secrets last, so that an integration that stays keeps them.
 func (c Conditional) Delete(ctx context.Context, id string) error {
-	key, held := integrationPrefix+id, c.r.secretsOf(id)
+	key, held := integrationPrefix+id, c.r.Secrets.snapshot(id)
 	if held.entry == nil {
 		return fmt.Errorf("%s: %w", key, ErrNotFound)
 	}
@@ -51,7 +51,7 @@ func (c Conditional) Delete(ctx context.Context, id string) error {
 	if err := c.remove(ctx, recordKey{configBucket, key}); err != nil {
 		return err
 	}
-	return c.r.removeOrphanedSecrets(ctx, id)
+	return c.r.Secrets.removeOrphaned(ctx, id)
 }
 
 // deleteTimeout limits the two writes that delete an integration. They continue if the caller disconnects.
@@ -65,16 +65,16 @@ func (c Conditional) remove(ctx context.Context, key recordKey) error {
 	return err
 }
 
-// removeOrphanedSecrets removes the secrets and tokens of an integration that does not exist.
-func (r *Registry) removeOrphanedSecrets(ctx context.Context, id string) error {
-	key, held := integrationPrefix+id, r.secretsOf(id)
-	if r.isStored(recordKey{configBucket, key}) {
+// removeOrphaned removes the secrets and tokens of an integration that does not exist.
+func (v *SecretStore) removeOrphaned(ctx context.Context, id string) error {
+	key, held := integrationPrefix+id, v.snapshot(id)
+	if v.r.isStored(recordKey{configBucket, key}) {
 		return nil
 	}
-	if err := r.removeGrant(ctx, id); err != nil || held.revision == 0 {
+	if err := v.r.grants.remove(ctx, id); err != nil || held.revision == 0 {
 		return err
 	}
-	err := r.removeAt(ctx, recordKey{secretsBucket, key}, held.revision)
+	err := v.r.removeAt(ctx, recordKey{secretsBucket, key}, held.revision)
 	if errors.Is(err, ErrNotFound) || errors.Is(err, ErrConflict) { // another request has removed or replaced them
 		return nil
 	}

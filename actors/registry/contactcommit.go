@@ -15,25 +15,25 @@ import (
 // commitTimeout limits a commit and its reconciliation, which continue if the caller goes away.
 const commitTimeout = 10 * time.Second
 
-// CommitContact stores a contact with one compare-and-swap, and then reconciles its integrations and mappings with
+// Commit stores a contact with one compare-and-swap, and then reconciles its integrations and mappings with
 // c.Pending. The caller must not use c afterwards.
 //
 // Nothing is stored if it returns an *InvalidError, an *event.OwnerLimitError or ErrConflict. The last means that the
 // contact, or a record in c.Pending, has changed since it was read; by then this node has the newer one. After any
-// other error the change may be stored, and [Registry.ReconcileContact] completes it.
+// other error the change may be stored, and [Contacts.Reconcile] completes it.
 //
 // admit may be nil. It is called after all checks, and nothing is stored if it fails. It must not write to the registry.
-func (r *Registry) CommitContact(ctx context.Context, c *Contact, admit func() error) error {
-	for _, tenant := range slices.Sorted(maps.Keys(r.contactGrowth(c))) {
-		unlock, err := r.quota.lock(ctx, tenant)
+func (cs *Contacts) Commit(ctx context.Context, c *Contact, admit func() error) error {
+	for _, tenant := range slices.Sorted(maps.Keys(cs.growth(c))) {
+		unlock, err := cs.r.Quota.lock(ctx, tenant)
 		if err != nil {
 			return err
 		}
 		defer unlock() //nolint:gocritic // every tenant stays locked until the contact is stored
 	}
 	key := contactKey(ContactID(c.Owner))
-	last := r.lastWrite(key)
-	if err := r.checkContact(c); err != nil {
+	last := cs.r.lastWrite(key)
+	if err := cs.check(c); err != nil {
 		return err
 	}
 	data, err := json.Marshal(c)
@@ -46,7 +46,7 @@ func (r *Registry) CommitContact(ctx context.Context, c *Contact, admit func() e
 		}
 	}
 	for _, id := range c.Pending.DeleteIntegrations {
-		if err := r.disconnect(ctx, id); err != nil { // a vendor can refuse, which reconciling must not
+		if err := cs.r.disconnect(ctx, id); err != nil { // a vendor can refuse, which reconciling must not
 			return err
 		}
 	}
@@ -55,87 +55,87 @@ func (r *Registry) CommitContact(ctx context.Context, c *Contact, admit func() e
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
 	defer cancel()
-	c.Revision, err = r.writeAfter(ctx, fencedWrite{key: key, last: last, data: data, reserved: r.freesRoom(c)})
+	c.Revision, err = cs.r.writeAfter(ctx, fencedWrite{key: key, last: last, data: data, reserved: cs.freesRoom(c)})
 	if err != nil {
 		return err
 	}
-	return r.reconcile(ctx, c)
+	return cs.reconcile(ctx, c)
 }
 
 // freesRoom reports whether a change only deletes, or only starts the contact's expiry. No size limit refuses it.
-func (r *Registry) freesRoom(c *Contact) bool {
-	stored := r.Contact(ContactID(c.Owner))
+func (cs *Contacts) freesRoom(c *Contact) bool {
+	stored := cs.Get(ContactID(c.Owner))
 	startsExpiry := stored != nil && stored.UnusedSince.IsZero() && !c.UnusedSince.IsZero()
 	return startsExpiry || c.Pending.onlyDeletes()
 }
 
-// checkContact makes every check that could refuse one of a contact's writes, and completes the pending records.
-func (r *Registry) checkContact(c *Contact) error {
-	if err := r.checkUnchanged(contactKey(ContactID(c.Owner)), c.Revision); err != nil {
+// check makes every check that could refuse one of a contact's writes, and completes the pending records.
+func (cs *Contacts) check(c *Contact) error {
+	if err := cs.checkUnchanged(contactKey(ContactID(c.Owner)), c.Revision); err != nil {
 		return err
 	}
 	p := &c.Pending
 	for i := range p.Integrations {
-		if err := r.checkPendingIntegration(p, &p.Integrations[i]); err != nil {
+		if err := cs.checkPendingIntegration(p, &p.Integrations[i]); err != nil {
 			return err
 		}
 	}
 	for i := range p.Mappings {
 		m := &p.Mappings[i]
 		m.V = event.Version
-		if err := r.checkUnchanged(recordKey{configBucket, mappingPrefix + m.ID}, m.Revision); err != nil {
+		if err := cs.checkUnchanged(recordKey{configBucket, mappingPrefix + m.ID}, m.Revision); err != nil {
 			return err
 		}
-		if _, err := checkMapping(*m, r.vendorOf); err != nil {
+		if _, err := checkMapping(*m, cs.r.vendorOf); err != nil {
 			return err
 		}
 	}
-	for tenant, growth := range r.contactGrowth(c) {
-		if limit := r.exceeded(tenant, growth); limit != nil {
-			r.quota.refused.WithLabelValues(limit.Setting).Inc()
+	for tenant, growth := range cs.growth(c) {
+		if limit := cs.r.Quota.exceeded(tenant, growth); limit != nil {
+			cs.r.Quota.refused.WithLabelValues(limit.Setting).Inc()
 			return limit
 		}
 	}
 	return nil
 }
 
-func (r *Registry) checkPendingIntegration(p *ContactWrites, in *event.Integration) error {
+func (cs *Contacts) checkPendingIntegration(p *ContactWrites, in *event.Integration) error {
 	key := recordKey{configBucket, integrationPrefix + in.ID}
-	stored, exists := r.Lookup(in.ID)
-	if err := r.checkUnchanged(key, in.Revision); err != nil {
+	stored, exists := cs.r.Lookup(in.ID)
+	if err := cs.checkUnchanged(key, in.Revision); err != nil {
 		return err
 	}
-	if r.Deleted(in.ID) {
+	if cs.r.Deleted(in.ID) {
 		return fmt.Errorf("%s: %w", key.key, ErrConflict)
 	}
-	if err := r.check(in); err != nil {
+	if err := cs.r.check(in); err != nil {
 		return &InvalidError{What: "integration", ID: in.ID, Err: err}
 	}
 	if exists {
 		collect.Put(&p.FormerSettings, in.ID, stored.Integration.Settings)
 	} else {
-		in.V, in.Created = event.Version, r.config.Now().UTC()
+		in.V, in.Created = event.Version, cs.r.config.Now().UTC()
 	}
 	return nil
 }
 
 // checkUnchanged returns ErrConflict unless a record has the given revision, which is 0 if it does not exist.
-func (r *Registry) checkUnchanged(key recordKey, revision uint64) error {
-	if err := r.writable(key); err != nil {
+func (cs *Contacts) checkUnchanged(key recordKey, revision uint64) error {
+	if err := cs.r.writable(key); err != nil {
 		return err
 	}
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	if r.revision(key) != revision {
+	cs.r.mu.RLock()
+	defer cs.r.mu.RUnlock()
+	if cs.r.revision(key) != revision {
 		return fmt.Errorf("%s: %w", key.key, ErrConflict)
 	}
 	return nil
 }
 
-// contactGrowth returns what a contact would add to the usage of each tenant once it is reconciled. An owner who is
+// growth returns what a contact would add to the usage of each tenant once it is reconciled. An owner who is
 // above a limit can still remove an address.
-func (r *Registry) contactGrowth(c *Contact) map[string]usage {
-	if r.freesRoom(c) {
+func (cs *Contacts) growth(c *Contact) map[string]usage {
+	if cs.freesRoom(c) {
 		return nil
 	}
 	all := map[string]usage{}
@@ -147,12 +147,12 @@ func (r *Registry) contactGrowth(c *Contact) map[string]usage {
 		all[tenant] = sum
 	}
 	for _, in := range c.Pending.Integrations {
-		add(in.Tenant(), r.integrationGrowth(in))
+		add(in.Tenant(), cs.r.Quota.integrationGrowth(in))
 	}
 	for _, m := range c.Pending.Mappings {
-		add(m.ChargedTo, r.mappingGrowth(m))
+		add(m.ChargedTo, cs.r.Quota.mappingGrowth(m))
 	}
-	switch stored := r.Contact(ContactID(c.Owner)); {
+	switch stored := cs.Get(ContactID(c.Owner)); {
 	case c.Pending.DeleteContact:
 	case stored == nil:
 		add(c.ChargedTo, usage{config: jsonSize(c.reconciled()) + recordOverhead})

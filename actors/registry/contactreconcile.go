@@ -42,23 +42,23 @@ func (c *Contact) reconciled() *Contact {
 	return &copied
 }
 
-// PendingContacts returns the revision of each contact that is not reconciled yet, by ID.
-func (r *Registry) PendingContacts() map[string]uint64 {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
+// Pending returns the revision of each contact that is not reconciled yet, by ID.
+func (cs *Contacts) Pending() map[string]uint64 {
+	cs.r.mu.RLock()
+	defer cs.r.mu.RUnlock()
 	all := map[string]uint64{}
-	for id, c := range r.index.pendingContacts {
+	for id, c := range cs.r.index.pendingContacts {
 		all[id] = c.Revision
 	}
 	return all
 }
 
 // Obsolete reports whether a contact has removed an integration that is not deleted yet, and its successors exist.
-func (r *Registry) Obsolete(integration string) bool {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	missing := func(in event.Integration) bool { return r.index.entry(in.ID) == nil }
-	for _, c := range r.index.pendingContacts {
+func (cs *Contacts) Obsolete(integration string) bool {
+	cs.r.mu.RLock()
+	defer cs.r.mu.RUnlock()
+	missing := func(in event.Integration) bool { return cs.r.index.entry(in.ID) == nil }
+	for _, c := range cs.r.index.pendingContacts {
 		if slices.Contains(c.Pending.DeleteIntegrations, integration) {
 			return !slices.ContainsFunc(c.Pending.Integrations, missing)
 		}
@@ -66,38 +66,38 @@ func (r *Registry) Obsolete(integration string) bool {
 	return false
 }
 
-// ReconcileContact makes a contact's integrations and mappings agree with its record. Any number of nodes may call it
+// Reconcile makes a contact's integrations and mappings agree with its record. Any number of nodes may call it
 // at any time.
-func (r *Registry) ReconcileContact(ctx context.Context, id string) error {
-	r.mu.RLock()
-	c := r.index.pendingContacts[id]
-	r.mu.RUnlock()
+func (cs *Contacts) Reconcile(ctx context.Context, id string) error {
+	cs.r.mu.RLock()
+	c := cs.r.index.pendingContacts[id]
+	cs.r.mu.RUnlock()
 	if c == nil {
 		return nil
 	}
-	return r.reconcile(ctx, c)
+	return cs.reconcile(ctx, c)
 }
 
 // reconcile makes the writes that a stored contact requires. Each is chosen from one state of the index, and fails if
 // its key has changed since. A slow node therefore cannot repeat a write after a later change has undone it.
-func (r *Registry) reconcile(ctx context.Context, c *Contact) error {
+func (cs *Contacts) reconcile(ctx context.Context, c *Contact) error {
 	for {
-		w, err := r.nextWrite(c)
+		w, err := cs.nextWrite(c)
 		if err != nil {
 			return err
 		}
 		if w == nil {
-			r.awaitOtherNodes(ctx, configBucket)
+			cs.r.awaitOtherNodes(ctx, configBucket)
 			return nil
 		}
 		if w.data == nil && strings.HasPrefix(w.key.key, integrationPrefix) {
-			err := r.remove(ctx, recordKey{secretsBucket, w.key.key})
+			err := cs.r.remove(ctx, recordKey{secretsBucket, w.key.key})
 			if err != nil && !errors.Is(err, ErrNotFound) {
 				return err
 			}
 		}
 		w.expiring = c.ForWedding
-		if _, err := r.writeAfter(ctx, *w); err != nil && !errors.Is(err, ErrConflict) {
+		if _, err := cs.r.writeAfter(ctx, *w); err != nil && !errors.Is(err, ErrConflict) {
 			return err
 		}
 	}
@@ -107,53 +107,53 @@ func (r *Registry) reconcile(ctx context.Context, c *Contact) error {
 //
 // A mapping has no effect without its target, so each address starts and stops with one write. New addresses start
 // before old ones stop, so that no event is missed.
-func (r *Registry) nextWrite(c *Contact) (*fencedWrite, error) {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
+func (cs *Contacts) nextWrite(c *Contact) (*fencedWrite, error) {
+	cs.r.mu.RLock()
+	defer cs.r.mu.RUnlock()
 	p, own := &c.Pending, contactKey(ContactID(c.Owner))
-	current := r.revision(own) == c.Revision
-	older := func(key recordKey) bool { return r.lastWriteLocked(key) < c.Revision }
+	current := cs.r.revision(own) == c.Revision
+	older := func(key recordKey) bool { return cs.r.lastWriteLocked(key) < c.Revision }
 	for _, m := range p.Mappings {
 		if key := (recordKey{configBucket, mappingPrefix + m.ID}); older(key) {
-			return r.derivedWrite(key, m)
+			return cs.derivedWrite(key, m)
 		}
 	}
 	for _, in := range p.Integrations {
-		key, stored := recordKey{configBucket, integrationPrefix + in.ID}, r.index.entry(in.ID)
+		key, stored := recordKey{configBucket, integrationPrefix + in.ID}, cs.r.index.entry(in.ID)
 		former, existed := p.FormerSettings[in.ID]
 		switch {
 		case !existed && older(key):
-			return r.derivedWrite(key, in)
+			return cs.derivedWrite(key, in)
 		case stored == nil, bytes.Equal(stored.Integration.Settings, in.Settings):
 		case older(key), current && bytes.Equal(stored.Integration.Settings, former): // a pause does not cancel the change
 			changed := stored.Copy()
 			changed.Settings = in.Settings
-			return r.derivedWrite(key, changed)
+			return cs.derivedWrite(key, changed)
 		}
 	}
 	for _, id := range p.DeleteIntegrations {
-		if key := (recordKey{configBucket, integrationPrefix + id}); r.revision(key) != 0 && (current || older(key)) {
-			return r.derivedWrite(key, nil)
+		if key := (recordKey{configBucket, integrationPrefix + id}); cs.r.revision(key) != 0 && (current || older(key)) {
+			return cs.derivedWrite(key, nil)
 		}
 	}
 	for _, id := range p.DeleteMappings {
-		if key := (recordKey{configBucket, mappingPrefix + id}); r.revision(key) != 0 && older(key) {
-			return r.derivedWrite(key, nil)
+		if key := (recordKey{configBucket, mappingPrefix + id}); cs.r.revision(key) != 0 && older(key) {
+			return cs.derivedWrite(key, nil)
 		}
 	}
 	switch {
 	case !current, p.IsZero():
 		return nil, nil
 	case p.DeleteContact:
-		return r.derivedWrite(own, nil)
+		return cs.derivedWrite(own, nil)
 	}
-	return r.derivedWrite(own, c.reconciled())
+	return cs.derivedWrite(own, c.reconciled())
 }
 
 // derivedWrite returns the write that stores a record, or deletes the key if record is nil. It may use the bucket's
 // reserve, because the contact has taken that space and releases it. The caller must hold r.mu.
-func (r *Registry) derivedWrite(key recordKey, record any) (w *fencedWrite, err error) {
-	w = &fencedWrite{key: key, last: r.lastWriteLocked(key), reserved: true}
+func (cs *Contacts) derivedWrite(key recordKey, record any) (w *fencedWrite, err error) {
+	w = &fencedWrite{key: key, last: cs.r.lastWriteLocked(key), reserved: true}
 	if record != nil {
 		w.data, err = json.Marshal(record)
 	}

@@ -43,10 +43,10 @@ func TestReconcilingUndoesNoLaterWrite(t *testing.T) {
 		want      string
 	}{
 		"another node completes it": {func(ctx context.Context, r *registry.Registry) error {
-			return r.ReconcileContact(ctx, id)
+			return r.Contacts.Reconcile(ctx, id)
 		}, "right@a.test added@a.test route"},
 		"the new address is removed again": {func(ctx context.Context, r *registry.Registry) error {
-			return errors.Join(r.ReconcileContact(ctx, id), r.DeleteMapping(ctx, "route"), r.Delete(ctx, "second"))
+			return errors.Join(r.Contacts.Reconcile(ctx, id), r.DeleteMapping(ctx, "route"), r.Delete(ctx, "second"))
 		}, "right@a.test"},
 		"an admin pauses the address": {func(ctx context.Context, r *registry.Registry) error {
 			return r.Pause(ctx, "first", event.Pause{Reason: "holiday", By: "admin:jo"})
@@ -56,7 +56,7 @@ func TestReconcilingUndoesNoLaterWrite(t *testing.T) {
 		}, "added@a.test route"},
 		"an earlier release corrects the address and drops the pending writes": {func(ctx context.Context, r *registry.Registry) error {
 			_, err := r.Put(ctx, mailbox("first", "newer@a.test"))
-			return errors.Join(err, r.PutContact(ctx, r.Contact(id)))
+			return errors.Join(err, r.Contacts.Put(ctx, r.Contacts.Get(id)))
 		}, "newer@a.test added@a.test route"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -71,7 +71,7 @@ func TestReconcilingUndoesNoLaterWrite(t *testing.T) {
 				}
 			})
 			slow := open(t, registry.Store{Config: stalling{config, stall}, Secrets: n.store.Secrets}, n.sealer, zerolog.Nop())
-			err := slow.CommitContact(t.Context(), &registry.Contact{V: event.Version, Owner: owner, Pending: registry.ContactWrites{
+			err := slow.Contacts.Commit(t.Context(), &registry.Contact{V: event.Version, Owner: owner, Pending: registry.ContactWrites{
 				Integrations: []event.Integration{corrected, mailbox("second", "added@a.test")},
 				Mappings:     []event.Mapping{{ID: "route", Pattern: "supplier:dashboard:7", Targets: []event.Target{{Integration: "second"}}}},
 			}}, nil)
@@ -83,7 +83,7 @@ func TestReconcilingUndoesNoLaterWrite(t *testing.T) {
 }
 
 func mailboxesIn(r *registry.Registry) string {
-	words := slices.Repeat([]string{"pending"}, len(r.PendingContacts()))
+	words := slices.Repeat([]string{"pending"}, len(r.Contacts.Pending()))
 	for _, in := range r.Integrations() {
 		words = append(words, strings.Split(string(in.Settings), `"`)[3])
 		if in.Paused != nil {

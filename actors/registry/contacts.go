@@ -79,35 +79,38 @@ func (c *Contact) Clone() *Contact {
 	return &copied
 }
 
-// Contact returns the contact with the given ID, or nil. The result is shared and must not be modified.
-func (r *Registry) Contact(id string) *Contact {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	if c := r.index.contacts[id]; c != nil && !c.Pending.DeleteContact {
+// Contacts stores the records of contacts, and derives their integrations and mappings from them.
+type Contacts struct{ r *Registry }
+
+// Get returns the contact with the given ID, or nil. The result is shared and must not be modified.
+func (cs *Contacts) Get(id string) *Contact {
+	cs.r.mu.RLock()
+	defer cs.r.mu.RUnlock()
+	if c := cs.r.index.contacts[id]; c != nil && !c.Pending.DeleteContact {
 		return c
 	}
 	return nil
 }
 
-// ContactEverStored reports whether a contact exists or was deleted.
-func (r *Registry) ContactEverStored(id string) bool { return r.lastWrite(contactKey(id)) != 0 }
+// EverStored reports whether a contact exists or was deleted.
+func (cs *Contacts) EverStored(id string) bool { return cs.r.lastWrite(contactKey(id)) != 0 }
 
-// Contacts returns all contacts, in no particular order. They are shared and must not be modified.
-func (r *Registry) Contacts() []*Contact {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	all := slices.Collect(maps.Values(r.index.contacts))
+// All returns all contacts, in no particular order. They are shared and must not be modified.
+func (cs *Contacts) All() []*Contact {
+	cs.r.mu.RLock()
+	defer cs.r.mu.RUnlock()
+	all := slices.Collect(maps.Values(cs.r.index.contacts))
 	return slices.DeleteFunc(all, func(c *Contact) bool { return c.Pending.DeleteContact })
 }
 
-// PutContact is like [Registry.CommitContact], but ignores c.Pending and does not modify c.
-func (r *Registry) PutContact(ctx context.Context, c *Contact) error {
-	return r.CommitContact(ctx, c.reconciled(), nil)
+// Put is like [Contacts.Commit], but ignores c.Pending and does not modify c.
+func (cs *Contacts) Put(ctx context.Context, c *Contact) error {
+	return cs.Commit(ctx, c.reconciled(), nil)
 }
 
-// DeleteContact removes a contact's record. It returns ErrNotFound if there is none.
-func (r *Registry) DeleteContact(ctx context.Context, id string) error {
-	return r.remove(ctx, contactKey(id))
+// Delete removes a contact's record. It returns ErrNotFound if there is none.
+func (cs *Contacts) Delete(ctx context.Context, id string) error {
+	return cs.r.remove(ctx, contactKey(id))
 }
 
 // decodeContact decodes a change of a contact. It returns nil for a deletion.

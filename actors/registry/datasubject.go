@@ -11,7 +11,7 @@ import (
 // Concerns returns a function that reports whether an event belongs to a couple, or mentions a person or an agency.
 func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 	if who.Wedding != "" {
-		return func(ev *event.Event) bool { return r.belongsTo(who, ev) }
+		return func(ev *event.Event) bool { return r.Owners.belongsTo(who, ev) }
 	}
 	return func(ev *event.Event) bool {
 		texts := slices.AppendSeq([]string{ev.Channel, ev.Source, ev.ID, ev.CorrelationID}, maps.Values(ev.OwnIntent().Proposes))
@@ -21,8 +21,8 @@ func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 
 // belongsTo reports whether an event names a couple's wedding, or is on their channel. The rest of its payload counts only
 // if it names no wedding.
-func (r *Registry) belongsTo(couple *event.DataSubject, ev *event.Event) bool {
-	_, vars := r.OwnerOf(ev.Channel)
+func (o *Owners) belongsTo(couple *event.DataSubject, ev *event.Event) bool {
+	_, vars := o.Of(ev.Channel)
 	names := allNames(ev, vars)
 	// An ID without a kind is a copy of one that has a kind, if there is one.
 	others := slices.ContainsFunc(names, func(n event.WeddingName) bool { return n.ID == couple.Name && !couple.Is(n) })
@@ -30,16 +30,16 @@ func (r *Registry) belongsTo(couple *event.DataSubject, ev *event.Event) bool {
 		return true
 	}
 	settled := vars != nil || slices.ContainsFunc(names, func(n event.WeddingName) bool { return event.MayName(ev.Channel, n) })
-	if !settled && couple.In(ev.Channel) && !r.mayBeOthers(couple, ev.Channel) {
+	if !settled && couple.In(ev.Channel) && !o.mayBeOthers(couple, ev.Channel) {
 		return true
 	}
 	return len(names) == 0 && couple.InJSON(ev.Payload)
 }
 
 // mayBeOthers reports whether one of a channel's [event.CoupleSegments] is the ID of another couple's stored wedding.
-func (r *Registry) mayBeOthers(couple *event.DataSubject, channel string) bool {
+func (o *Owners) mayBeOthers(couple *event.DataSubject, channel string) bool {
 	return slices.ContainsFunc(event.CoupleSegments(channel), func(id string) bool {
-		return id != couple.Name && r.hasWedding(event.KindOfChannel(channel), id)
+		return id != couple.Name && o.hasWedding(event.KindOfChannel(channel), id)
 	})
 }
 

@@ -17,6 +17,8 @@
 // condition is false, the next matching mapping is tried. Its fields produce the delivered payload. Package
 // expression limits the cost of an evaluation.
 //
+// The [Registry] itself has the integrations and mappings. Each other topic is one of its fields, such as [Contacts].
+//
 // A contact's record commits the changes to its integrations and mappings (contactcommit.go), which are then derived
 // from it (contactreconcile.go).
 //

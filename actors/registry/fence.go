@@ -32,13 +32,13 @@ type fencedWrite struct {
 const markerKeptFor = 60 * 24 * time.Hour
 
 // lastWrite returns the revision of a record or of its deletion, or 0 if the key was never used.
-func (r *Registry) lastWrite(key recordKey) uint64 {
+func (r *replica) lastWrite(key recordKey) uint64 {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.lastWriteLocked(key)
 }
 
-func (r *Registry) lastWriteLocked(key recordKey) uint64 {
+func (r *replica) lastWriteLocked(key recordKey) uint64 {
 	return max(r.revision(key), r.index.deletions[key.key])
 }
 
@@ -51,7 +51,7 @@ func (x *index) noteDeletion(bucket string, c journal.Change) {
 
 // writeAfter makes a write, and waits until this node has applied it. If it returns ErrConflict, this node has applied
 // the other write.
-func (r *Registry) writeAfter(ctx context.Context, w fencedWrite) (uint64, error) {
+func (r *replica) writeAfter(ctx context.Context, w fencedWrite) (uint64, error) {
 	revision, err := r.sendFenced(ctx, w)
 	if err != nil && !errors.Is(err, ErrConflict) {
 		return 0, err
@@ -62,7 +62,7 @@ func (r *Registry) writeAfter(ctx context.Context, w fencedWrite) (uint64, error
 	return revision, err
 }
 
-func (r *Registry) sendFenced(ctx context.Context, w fencedWrite) (uint64, error) {
+func (r *replica) sendFenced(ctx context.Context, w fencedWrite) (uint64, error) {
 	bucket, isLog := r.config.Store.Config.(logBucket)
 	if w.data == nil {
 		from := r.config.Store.Config

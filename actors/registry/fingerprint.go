@@ -62,7 +62,7 @@ func (r *Registry) digest(key recordKey) uint64 {
 		return cmp.Or(r.index.contacts[id], &Contact{}).digest
 	}
 	if name, agency, _ := strings.Cut(key.key, "."); name == settingsKey {
-		return cmp.Or(r.Stored(agency), &Stored{}).digest
+		return cmp.Or(r.Settings.Stored(agency), &Stored{}).digest
 	}
 	return 0
 }

@@ -38,10 +38,10 @@ func TestFingerprintFollowsTheContents(t *testing.T) {
 	check("a secret", r.SetSecrets(ctx, "crm", map[string]event.Secret{"signing": event.SecretOf("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")}))
 	putMapping(t, r, "all", "supplier:**", nil, event.Target{Integration: "crm"})
 	check("a mapping", nil)
-	check("a contact", r.PutContact(ctx, &registry.Contact{V: event.Version, Owner: owner}))
-	check("an agency", r.Change(ctx, "rose", func(*registry.Stored) error { return nil }))
+	check("a contact", r.Contacts.Put(ctx, &registry.Contact{V: event.Version, Owner: owner}))
+	check("an agency", r.Settings.Change(ctx, "rose", func(*registry.Stored) error { return nil }))
 	check("a mapping's deletion", r.DeleteMapping(ctx, "all"))
-	check("a contact's deletion", r.DeleteContact(ctx, registry.ContactID(owner)))
+	check("a contact's deletion", r.Contacts.Delete(ctx, registry.ContactID(owner)))
 
 	hash, _ := r.Fingerprint()
 	if other, _ := open(t, store, newSealer(t), zerolog.Nop()).Fingerprint(); other == hash {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/delivery/callhook"
 	"github.com/wedsync/wedsync/actors/event"
@@ -17,9 +19,13 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// An account's OAuth tokens are a grant.Record, apart from the secrets that users enter. It is stored like the secrets of an
-// integration whose ID ends in grantSuffix, so every release watches and re-encrypts it. A renewal locks the record with a
-// compare-and-swap, calls the vendor, and stores the result.
+// grantStore stores each account's OAuth tokens as a grant.Record, apart from the secrets that users enter. It is stored like the
+// secrets of an integration whose ID ends in grantSuffix, so every release watches and re-encrypts it. A renewal locks the record
+// with a compare-and-swap, calls the vendor, and stores the result.
+type grantStore struct {
+	r        *Registry
+	renewing *semaphore.Weighted // each renewal holds one unit, and Close takes all
+}
 
 const (
 	grantSuffix = "/grant" // no ID has a slash
@@ -45,10 +51,10 @@ type renewal struct {
 	entered []event.Secret // the values of the secret grant.SecretName, newest first
 }
 
-// tokenSourceOf returns the source of an account's tokens, for a connection with the given secrets.
-func (r *Registry) tokenSourceOf(account string, secrets event.Secrets) grant.TokenSource {
+// tokenSource returns the source of an account's tokens, for a connection with the given secrets.
+func (g *grantStore) tokenSource(account string, secrets event.Secrets) grant.TokenSource {
 	return func(ctx context.Context, request grant.Request) (*grant.Token, error) {
-		n := &renewal{Request: request, r: r, id: rand.Text(), account: account, entered: secrets[grant.SecretName]}
+		n := &renewal{Request: request, r: g.r, id: rand.Text(), account: account, entered: secrets[grant.SecretName]}
 		return n.run(ctx)
 	}
 }
@@ -56,7 +62,7 @@ func (r *Registry) tokenSourceOf(account string, secrets event.Secrets) grant.To
 // run returns a stored token, or else renews it as soon as it has the lock.
 func (n *renewal) run(ctx context.Context) (*grant.Token, error) {
 	for ctx.Err() == nil {
-		record, revision, err := n.r.grantOf(n.account)
+		record, revision, err := n.r.grants.get(n.account)
 		if err != nil {
 			return nil, err
 		}
@@ -84,14 +90,14 @@ func (n *renewal) run(ctx context.Context) (*grant.Token, error) {
 
 // renewDetached calls renew, which continues after ctx is done: the vendor's response may have the only valid refresh token.
 func (n *renewal) renewDetached(ctx context.Context, record *grant.Record, revision uint64) (*grant.Token, error) {
-	if n.r.open.Err() != nil || !n.r.renewing.TryAcquire(1) {
+	if n.r.open.Err() != nil || !n.r.grants.renewing.TryAcquire(1) {
 		return nil, ErrClosed
 	}
 	var token *grant.Token
 	var err error
 	done := make(chan struct{})
 	go func() {
-		defer n.r.renewing.Release(1)
+		defer n.r.grants.renewing.Release(1)
 		defer close(done)
 		err = job.Try(ctx, func() (err error) {
 			token, err = n.renew(context.WithoutCancel(ctx), record, revision)
@@ -113,7 +119,7 @@ func (n *renewal) renew(ctx context.Context, record *grant.Record, revision uint
 	defer context.AfterFunc(n.r.open, cancel)()
 	record.Enter(n.entered)
 	record.Holder, record.Locked = n.id, time.Now()
-	if err := n.r.swapGrant(ctx, n.account, record, revision); err != nil {
+	if err := n.r.grants.swap(ctx, n.account, record, revision); err != nil {
 		return nil, err
 	}
 	granted := n.Fetch(ctx, record.Renewed(n.Client, n.current()))
@@ -140,7 +146,7 @@ func (n *renewal) renew(ctx context.Context, record *grant.Record, revision uint
 func (n *renewal) store(granted *grant.Grant, before string) error {
 	ctx, cancel := context.WithTimeout(n.r.open, renewTimeout)
 	defer cancel()
-	record, revision, err := n.r.grantOf(n.account)
+	record, revision, err := n.r.grants.get(n.account)
 	if removedOrRenewed := revision == 0 || record.Refresh != before; err != nil || removedOrRenewed {
 		return err
 	}
@@ -150,7 +156,7 @@ func (n *renewal) store(granted *grant.Grant, before string) error {
 	if granted != nil {
 		record.Add(granted, n.Client, n.current())
 	}
-	return n.r.swapGrant(ctx, n.account, record, revision)
+	return n.r.grants.swap(ctx, n.account, record, revision)
 }
 
 // current returns the connection's value of the secret.
@@ -162,27 +168,27 @@ func grantKey(account string) recordKey {
 	return recordKey{secretsBucket, integrationPrefix + account + grantSuffix}
 }
 
-// grantOf returns an account's record and its revision, which is 0 if the record is not stored.
-func (r *Registry) grantOf(account string) (*grant.Record, uint64, error) {
-	record, held := &grant.Record{}, r.secretsOf(account+grantSuffix)
-	secrets, err := r.config.Sealer.Open(account+grantSuffix, held.sealed)
+// get returns an account's record and its revision, which is 0 if the record is not stored.
+func (g *grantStore) get(account string) (*grant.Record, uint64, error) {
+	record, held := &grant.Record{}, g.r.Secrets.snapshot(account+grantSuffix)
+	secrets, err := g.r.config.Sealer.Open(account+grantSuffix, held.sealed)
 	if len(secrets) > 0 {
 		err = json.Unmarshal([]byte(secrets.Current(grantField).Reveal()), record)
 	}
 	return record, held.revision, err
 }
 
-// swapGrant replaces a revision of an account's record. It waits until this node has applied this write, or the conflicting one.
-func (r *Registry) swapGrant(ctx context.Context, account string, record *grant.Record, revision uint64) error {
-	if _, ok := r.Lookup(account); !ok && revision == 0 {
+// swap replaces a revision of an account's record. It waits until this node has applied this write, or the conflicting one.
+func (g *grantStore) swap(ctx context.Context, account string, record *grant.Record, revision uint64) error {
+	if _, ok := g.r.Lookup(account); !ok && revision == 0 {
 		return fmt.Errorf("integration %s: %w", account, ErrNotFound)
 	}
 	text, _ := json.Marshal(record) // it has only strings and times
-	sealed, err := r.config.Sealer.Seal(account+grantSuffix, event.Secrets{grantField: {event.SecretOf(string(text))}})
+	sealed, err := g.r.config.Sealer.Seal(account+grantSuffix, event.Secrets{grantField: {event.SecretOf(string(text))}})
 	if err != nil {
 		return err
 	}
-	bucket, key := r.config.Store.Secrets, grantKey(account)
+	bucket, key := g.r.config.Store.Secrets, grantKey(account)
 	if log, ok := bucket.(*journal.Bucket); ok {
 		bucket = log.Reserved().Patient() // a full bucket must not stop deliveries
 	}
@@ -190,15 +196,15 @@ func (r *Registry) swapGrant(ctx context.Context, account string, record *grant.
 	if err != nil && !errors.Is(err, ErrConflict) {
 		return err
 	}
-	if failed := r.await(ctx, func() bool { return r.revision(key) != revision }); failed != nil {
+	if failed := g.r.await(ctx, func() bool { return g.r.revision(key) != revision }); failed != nil {
 		return notVisibleError(key.key, failed)
 	}
 	return err
 }
 
-// removeGrant removes an account's tokens, if it has any.
-func (r *Registry) removeGrant(ctx context.Context, account string) error {
-	if err := r.remove(ctx, grantKey(account)); !errors.Is(err, ErrNotFound) {
+// remove removes an account's tokens, if it has any.
+func (g *grantStore) remove(ctx context.Context, account string) error {
+	if err := g.r.remove(ctx, grantKey(account)); !errors.Is(err, ErrNotFound) {
 		return err
 	}
 	return nil

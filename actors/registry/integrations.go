@@ -27,7 +27,7 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 	if err := r.check(&in); err != nil {
 		return event.Integration{}, &InvalidError{What: "integration", ID: in.ID, Err: err}
 	}
-	if err := r.removeOrphanedSecrets(ctx, in.ID); err != nil { // a crash may have interrupted [Conditional.Delete]
+	if err := r.Secrets.removeOrphaned(ctx, in.ID); err != nil { // a crash may have interrupted [Conditional.Delete]
 		return event.Integration{}, err
 	}
 	in.SecretsFor = r.enteredFor(&in)
@@ -35,7 +35,7 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 		in.OldSecretsEnd = was.Integration.OldSecretsEnd
 	}
 	var stored event.Integration
-	err := r.withinQuota(ctx, in.Tenant(), func() usage { return r.integrationGrowth(in) }, func() (err error) {
+	err := r.Quota.within(ctx, in.Tenant(), func() usage { return r.Quota.integrationGrowth(in) }, func() (err error) {
 		stored, err = r.write(ctx, in)
 		return err
 	})
@@ -57,7 +57,7 @@ func (r *Registry) check(in *event.Integration) error {
 	if err := checkIntegration(*in); err != nil {
 		return err
 	}
-	held := r.secretsOf(in.ID)
+	held := r.Secrets.snapshot(in.ID)
 	if held.entry != nil && held.entry.Integration.Vendor != in.Vendor {
 		return fmt.Errorf("vendor: cannot be changed from %s; delete the integration first, or use another id", held.entry.Integration.Vendor)
 	}
@@ -128,7 +128,7 @@ func (r *Registry) Delete(ctx context.Context, id string) error {
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return err
 	}
-	if err := r.removeGrant(ctx, id); err != nil {
+	if err := r.grants.remove(ctx, id); err != nil {
 		return err
 	}
 	return r.remove(ctx, recordKey{configBucket, key})
@@ -219,7 +219,7 @@ func (r *Registry) Check(in event.Integration, values map[string]event.Secret) e
 	var secretsGrowth int
 	err := r.check(&in)
 	if err == nil {
-		before, _ := r.config.Sealer.Open(in.ID, r.secretsOf(in.ID).sealed)
+		before, _ := r.config.Sealer.Open(in.ID, r.Secrets.snapshot(in.ID).sealed)
 		after := cloneSecrets(before)
 		err = setSecrets(in, after, values)
 		secretsGrowth = currentSize(after) - currentSize(before)
@@ -227,9 +227,9 @@ func (r *Registry) Check(in event.Integration, values map[string]event.Secret) e
 	if err != nil {
 		return &InvalidError{What: "integration", ID: in.ID, Err: err}
 	}
-	growth := r.integrationGrowth(in)
+	growth := r.Quota.integrationGrowth(in)
 	growth.secrets += secretsGrowth
-	return r.checkQuota(in.Tenant(), growth)
+	return r.Quota.check(in.Tenant(), growth)
 }
 
 // CheckAmong returns the error that PutMapping would return for m if the given integrations were stored.
@@ -240,7 +240,7 @@ func (r *Registry) CheckAmong(m event.Mapping, integrations []event.Integration)
 	if err != nil {
 		return err
 	}
-	return r.checkQuota(m.ChargedTo, r.mappingGrowth(m))
+	return r.Quota.check(m.ChargedTo, r.Quota.mappingGrowth(m))
 }
 
 // categoryOf returns the vendor's category, or the given one if the vendor has none.

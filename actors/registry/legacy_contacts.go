@@ -10,18 +10,18 @@ import (
 
 // UnlinkedMappings returns a copy of each mapping that has one integration as its only target, unless the contact of that
 // integration's owner links it. The result is sorted by ID. It decodes no integration.
-func (r *Registry) UnlinkedMappings() []event.Mapping {
-	r.mu.RLock()
-	contacts := slices.Collect(maps.Values(r.index.contacts))
-	unlinked := make(map[*route]struct{}, len(r.index.mappings))
-	for _, routes := range r.index.mappingsTo {
+func (cs *Contacts) UnlinkedMappings() []event.Mapping {
+	cs.r.mu.RLock()
+	contacts := slices.Collect(maps.Values(cs.r.index.contacts))
+	unlinked := make(map[*route]struct{}, len(cs.r.index.mappings))
+	for _, routes := range cs.r.index.mappingsTo {
 		for _, route := range routes {
 			unlinked[route] = struct{}{}
 		}
 	}
-	r.mu.RUnlock()
+	cs.r.mu.RUnlock()
 	for _, c := range contacts {
-		for _, route := range r.linkedRoutes(c) {
+		for _, route := range cs.linkedRoutes(c) {
 			delete(unlinked, route)
 		}
 	}
@@ -29,22 +29,22 @@ func (r *Registry) UnlinkedMappings() []event.Mapping {
 }
 
 // linkedRoutes returns the routes that a contact links, and that lead to integrations of its owner.
-func (r *Registry) linkedRoutes(c *Contact) (linked []*route) {
+func (cs *Contacts) linkedRoutes(c *Contact) (linked []*route) {
 	if c.Pending.DeleteContact {
 		return nil
 	}
 	owner := strings.TrimPrefix(groupKey("", c.Owner), ";")
-	r.mu.RLock()
-	defer r.mu.RUnlock()
+	cs.r.mu.RLock()
+	defer cs.r.mu.RUnlock()
 	for _, link := range c.Links {
-		s := r.index.integrations[link.Integration]
+		s := cs.r.index.integrations[link.Integration]
 		if s == nil || s.data == nil {
 			continue
 		}
 		if _, vars, _ := strings.Cut(s.group, ";"); vars != owner {
 			continue
 		}
-		for _, route := range r.index.mappingsTo[link.Integration] {
+		for _, route := range cs.r.index.mappingsTo[link.Integration] {
 			if slices.Contains(link.Mappings, route.mapping.ID) {
 				linked = append(linked, route)
 			}

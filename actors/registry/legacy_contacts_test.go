@@ -24,13 +24,13 @@ func TestUnlinkedMappingsDecodesNoIntegration(t *testing.T) {
 		{Integration: "own", Mappings: []string{"linked"}},
 		{Integration: "moved", Mappings: []string{"other-owner"}},
 	}}
-	if err := r.PutContact(t.Context(), contact); err != nil {
+	if err := r.Contacts.Put(t.Context(), contact); err != nil {
 		t.Fatal(err)
 	}
 
 	started := open(t, store, sealer, zerolog.Nop())
 	var got []string
-	for _, m := range started.UnlinkedMappings() {
+	for _, m := range started.Contacts.UnlinkedMappings() {
 		got = append(got, m.ID)
 	}
 	if want := []string{"not-linked", "other-owner"}; !slices.Equal(got, want) {

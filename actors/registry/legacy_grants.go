@@ -17,7 +17,7 @@ func (n *renewal) copyToSecret(value event.Secret) {
 	}
 	ctx, cancel := context.WithTimeout(n.r.open, renewTimeout)
 	defer cancel()
-	err := n.r.changeSecrets(ctx, n.account, func(_ *Entry, secrets event.Secrets) error {
+	err := n.r.Secrets.change(ctx, n.account, func(_ *Entry, secrets event.Secrets) error {
 		if current := secrets.Current(grant.SecretName); current.Equal(n.current()) || grant.IsLegacyCopy(current) {
 			secrets[grant.SecretName] = []event.Secret{value}
 		}
@@ -30,8 +30,8 @@ func (n *renewal) copyToSecret(value event.Secret) {
 
 // sparingCopy returns the values without a refresh token that would overwrite the renewed tokens in the secret. If 1.6 has renewed
 // them, only the secret's previous value is known to be used.
-func (r *Registry) sparingCopy(id string, secrets event.Secrets, values map[string]event.Secret) map[string]event.Secret {
-	record, _, _ := r.grantOf(id) // an unreadable record replaces nothing
+func (g *grantStore) sparingCopy(id string, secrets event.Secrets, values map[string]event.Secret) map[string]event.Secret {
+	record, _, _ := g.get(id) // an unreadable record replaces nothing
 	value := values[grant.SecretName]
 	isRenewed := len(strings.Fields(secrets.Current(grant.SecretName).Reveal())) > 1
 	if isRenewed && (record.Replaces(value) || slices.ContainsFunc(secrets[grant.SecretName], value.Equal)) {

@@ -85,7 +85,7 @@ func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mappi
 	if err != nil {
 		return event.Mapping{}, &InvalidError{What: "mapping", ID: m.ID, Err: err}
 	}
-	err = r.withinQuota(ctx, m.ChargedTo, func() usage { return r.mappingGrowth(m) }, func() (err error) {
+	err = r.Quota.within(ctx, m.ChargedTo, func() usage { return r.Quota.mappingGrowth(m) }, func() (err error) {
 		m.Revision, err = r.put(ctx, mappingPrefix+m.ID, data, m.Revision)
 		return err
 	})

@@ -128,11 +128,11 @@ func (m MasterKeys) SealedByOthers(key uint32) (integrations int) {
 }
 
 // maintainKeys calls reportAndReseal periodically until ctx is done.
-func (r *Registry) maintainKeys(ctx context.Context) {
+func (v *SecretStore) maintainKeys(ctx context.Context) {
 	for tick := time.Tick(keyReportInterval); ; {
 		select {
 		case <-tick:
-			r.reportAndReseal(ctx)
+			v.reportAndReseal(ctx)
 		case <-ctx.Done():
 			return
 		}
@@ -141,56 +141,56 @@ func (r *Registry) maintainKeys(ctx context.Context) {
 
 // reportAndReseal reports this node's keys and re-encrypts secrets with the primary key. It must be repeated, because
 // other nodes may receive the new key later.
-func (r *Registry) reportAndReseal(ctx context.Context) {
-	if err := r.reportKeys(ctx); err != nil {
-		r.log.Warn().Err(err).Msg("cannot report this node's master key IDs to the other nodes")
+func (v *SecretStore) reportAndReseal(ctx context.Context) {
+	if err := v.reportKeys(ctx); err != nil {
+		v.r.log.Warn().Err(err).Msg("cannot report this node's master key IDs to the other nodes")
 	}
-	sealed, err := r.Reseal(ctx)
+	sealed, err := v.Reseal(ctx)
 	if sealed > 0 {
-		r.log.Info().Int("integrations", sealed).Uint32("key", r.config.Sealer.primary).Msg("secrets re-encrypted with the new master key")
+		v.r.log.Info().Int("integrations", sealed).Uint32("key", v.r.config.Sealer.primary).Msg("secrets re-encrypted with the new master key")
 	}
 	if err != nil {
-		r.log.Error().Err(err).Msg("cannot re-encrypt secrets with the new master key; the old key is still needed")
+		v.r.log.Error().Err(err).Msg("cannot re-encrypt secrets with the new master key; the old key is still needed")
 	}
 }
 
-func (r *Registry) reportKeys(ctx context.Context) error {
-	s := r.config.Sealer
-	data, err := json.Marshal(keyRecord{event.Version, KeyHolder{r.config.Node, s.primary, s.keys, r.config.Now().UTC()}})
+func (v *SecretStore) reportKeys(ctx context.Context) error {
+	s := v.r.config.Sealer
+	data, err := json.Marshal(keyRecord{event.Version, KeyHolder{v.r.config.Node, s.primary, s.keys, v.r.config.Now().UTC()}})
 	if err != nil {
 		return err
 	}
-	_, err = r.config.Store.Secrets.Put(ctx, nodePrefix+r.config.Node, data)
+	_, err = v.r.config.Store.Secrets.Put(ctx, nodePrefix+v.r.config.Node, data)
 	return err
 }
 
 // removeKeyReport removes this node's key report at shutdown.
-func (r *Registry) removeKeyReport() {
+func (v *SecretStore) removeKeyReport() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
-	if err := r.config.Store.Secrets.Delete(ctx, nodePrefix+r.config.Node); err != nil {
-		r.log.Warn().Err(err).Dur("for", SaidFor).Msg("cannot remove this node's master key report; other nodes will count this node until the report expires")
+	if err := v.r.config.Store.Secrets.Delete(ctx, nodePrefix+v.r.config.Node); err != nil {
+		v.r.log.Warn().Err(err).Dur("for", SaidFor).Msg("cannot remove this node's master key report; other nodes will count this node until the report expires")
 	}
 }
 
 // Reseal re-encrypts all secrets that do not use the primary key, and returns the number of integrations that it
 // updated. It is safe to interrupt, because both keys can decrypt until the old one is retired. If any node lacks
 // the primary key, Reseal changes nothing and returns an error.
-func (r *Registry) Reseal(ctx context.Context) (int, error) {
-	ids := r.staleSecretIDs()
+func (v *SecretStore) Reseal(ctx context.Context) (int, error) {
+	ids := v.staleIDs()
 	if len(ids) == 0 {
 		return 0, nil
 	}
-	all, err := r.MasterKeys(ctx)
+	all, err := v.r.MasterKeys(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if nodes := all.Without(r.config.Sealer.primary); len(nodes) > 0 {
-		return 0, fmt.Errorf("nodes %s do not have key %d; copy the master key file to them and restart them", strings.Join(nodes, ", "), r.config.Sealer.primary)
+	if nodes := all.Without(v.r.config.Sealer.primary); len(nodes) > 0 {
+		return 0, fmt.Errorf("nodes %s do not have key %d; copy the master key file to them and restart them", strings.Join(nodes, ", "), v.r.config.Sealer.primary)
 	}
 	done := 0
 	for _, id := range ids {
-		did, failed := r.resealOne(ctx, id)
+		did, failed := v.resealOne(ctx, id)
 		if did {
 			done++
 		}
@@ -202,32 +202,32 @@ func (r *Registry) Reseal(ctx context.Context) (int, error) {
 	return done, err
 }
 
-func (r *Registry) resealOne(ctx context.Context, id string) (bool, error) {
-	was := r.secretsOf(id)
-	secrets, err := r.config.Sealer.Open(id, was.sealed)
+func (v *SecretStore) resealOne(ctx context.Context, id string) (bool, error) {
+	was := v.snapshot(id)
+	secrets, err := v.r.config.Sealer.Open(id, was.sealed)
 	if err != nil {
 		return false, err
 	}
-	sealed, err := r.config.Sealer.Seal(id, secrets)
+	sealed, err := v.r.config.Sealer.Seal(id, secrets)
 	if err != nil {
 		return false, err
 	}
 	key := recordKey{secretsBucket, integrationPrefix + id}
-	revision, err := r.config.Store.Secrets.Update(ctx, key.key, sealed, was.revision)
+	revision, err := v.r.config.Store.Secrets.Update(ctx, key.key, sealed, was.revision)
 	switch {
 	case errors.Is(err, journal.ErrConflict):
 		return false, nil // a concurrent write won; if it used an old key, the next run re-encrypts it
 	case err != nil:
 		return false, storeError(key.key, err)
 	}
-	return true, r.awaitRevision(ctx, key, revision)
+	return true, v.r.awaitRevision(ctx, key, revision)
 }
 
-func (r *Registry) staleSecretIDs() (ids []string) {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	for id, s := range r.index.integrations {
-		if len(s.sealed) > 0 && checkSealed(s.sealed) == nil && sealedBy(s.sealed) != r.config.Sealer.primary {
+func (v *SecretStore) staleIDs() (ids []string) {
+	v.r.mu.RLock()
+	defer v.r.mu.RUnlock()
+	for id, s := range v.r.index.integrations {
+		if len(s.sealed) > 0 && checkSealed(s.sealed) == nil && sealedBy(s.sealed) != v.r.config.Sealer.primary {
 			ids = append(ids, id)
 		}
 	}

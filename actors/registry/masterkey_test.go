@@ -167,7 +167,7 @@ func TestMasterKeyIsReplacedOnSeveralNodes(t *testing.T) {
 	if got := c.keys("b"); !slices.Equal(got.Without(second), []string{"b"}) || got.SealedByOthers(first) != 0 {
 		t.Errorf("too early %+v", got)
 	}
-	if n, err := c.nodes["a"].Reseal(t.Context()); n != 0 || err == nil || !strings.Contains(err.Error(), "nodes b do not have key") {
+	if n, err := c.nodes["a"].Secrets.Reseal(t.Context()); n != 0 || err == nil || !strings.Contains(err.Error(), "nodes b do not have key") {
 		t.Errorf("sealed %d anew, %v", n, err)
 	}
 	c.open("after a key that was promoted too early", secretA)
@@ -263,7 +263,7 @@ func TestSealedWithALostKey(t *testing.T) {
 	if got := c.keys("a"); got.SealedByOthers(newest(t, promoted)) != 1 || len(got.Sealed) != 2 {
 		t.Errorf("sealed %+v", got)
 	}
-	if n, err := c.nodes["a"].Reseal(t.Context()); n != 0 || !errors.Is(err, registry.ErrSeal) || !strings.Contains(err.Error(), "lost") {
+	if n, err := c.nodes["a"].Secrets.Reseal(t.Context()); n != 0 || !errors.Is(err, registry.ErrSeal) || !strings.Contains(err.Error(), "lost") {
 		t.Errorf("sealed %d, %v", n, err)
 	}
 	c.open("beside what is lost", secretA)

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
-// An event can name an owner, such as a supplierId, in two places:
+// Owners decides whose an event or a channel is. An event can name an owner, such as a supplierId, in two places:
 //
 //   - In its channel. The owner is the segment that a mapping for that channel captures as {supplierId}. If no
 //     mapping captures it and the channel starts with "supplier", the owner is one of its [event.OwnerSegments].
@@ -23,6 +23,7 @@ import (
 //   - In its payload, in the field supplierId. A couple can also be named by the event's weddingId.
 //
 // An integration does not receive an event that names a different owner.
+type Owners struct{ r *Registry }
 
 // NotFor returns the owner of an event, such as "supplierId 77", if it differs from the integration's owner.
 // Otherwise it returns "". vars holds the variables that the matching mapping captured, if there is one.
@@ -33,7 +34,7 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 	of := ""
 	for name, own := range in.Owner {
 		told := payloadID(ev.Payload, name)
-		if told == "" && event.IsCoupleVar(name) && len(r.namedOwners(name, strings.Split(ev.Channel, ":"))) == 0 {
+		if told == "" && event.IsCoupleVar(name) && len(r.Owners.named(name, strings.Split(ev.Channel, ":"))) == 0 {
 			told = ev.WeddingID
 			if names := ev.WeddingNames(nil); told == own && isOtherKind(names, name, own) {
 				told = names[0].String() // the same number, but of the other kind
@@ -67,19 +68,19 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 		}
 		named := []string{vars[name]}
 		if named[0] == "" {
-			named = r.namedOwners(name, segments)
+			named = r.Owners.named(name, segments)
 		}
 		if len(named) == 0 {
 			named = ownerAtTemplatePosition(in.Channel, channel, name)
 		}
-		if len(named) == 0 || slices.Contains(named, own) && !r.contested(in, name, segments, named) {
+		if len(named) == 0 || slices.Contains(named, own) && !r.Owners.contested(in, name, segments, named) {
 			continue
 		}
 		if other := name + " " + strings.Join(named, " or "); of == "" || other < of {
 			of = other // pick the smallest, so that the result does not depend on map order
 		}
 	}
-	if of != "" && r.IsShared(channel) {
+	if of != "" && r.Owners.IsShared(channel) {
 		return ""
 	}
 	return of
@@ -87,32 +88,32 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 
 // contested reports whether another known owner is among the values that a channel may have for a variable of an integration's
 // owner. A mapping to that integration settles the matter if it spells out the owner's ID.
-func (r *Registry) contested(in *event.Integration, name string, segments, values []string) bool {
+func (o *Owners) contested(in *event.Integration, name string, segments, values []string) bool {
 	own := in.Owner[name]
-	if !slices.ContainsFunc(values, func(id string) bool { return id != own && r.knows(name, id) }) {
+	if !slices.ContainsFunc(values, func(id string) bool { return id != own && o.knows(name, id) }) {
 		return false
 	}
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return !slices.ContainsFunc(r.index.match(segments, everyType, nil), func(route *route) bool {
+	o.r.mu.RLock()
+	defer o.r.mu.RUnlock()
+	return !slices.ContainsFunc(o.r.index.match(segments, everyType, nil), func(route *route) bool {
 		direct := slices.ContainsFunc(route.mapping.Targets, func(t event.Target) bool { return t.Integration == in.ID })
 		return direct && slices.Contains(route.segments(), own)
 	})
 }
 
 // knows reports whether an owner has an integration or a stored wedding.
-func (r *Registry) knows(name, id string) bool {
-	if event.IsCoupleVar(name) && r.hasWedding(event.KindOfChannel(name), id) {
+func (o *Owners) knows(name, id string) bool {
+	if event.IsCoupleVar(name) && o.hasWedding(event.KindOfChannel(name), id) {
 		return true
 	}
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return r.index.owns(name, id)
+	o.r.mu.RLock()
+	defer o.r.mu.RUnlock()
+	return o.r.index.owns(name, id)
 }
 
 // hasWedding reports whether a stored wedding has an ID of the given kind.
-func (r *Registry) hasWedding(kind event.IDKind, id string) bool {
-	weddings := r.weddings.Load()
+func (o *Owners) hasWedding(kind event.IDKind, id string) bool {
+	weddings := o.r.weddings.Load()
 	return weddings != nil && (*weddings).Has(event.WeddingName{Kind: kind, ID: id})
 }
 
@@ -140,29 +141,29 @@ func isOtherKind(names []event.WeddingName, variable, id string) bool {
 	return sameNumber && otherKind && !bothKinds
 }
 
-// OwnerOf returns the supplier whose channel this is, or nil. A supplier is a supplierId, or any other variable that
+// Of returns the supplier whose channel this is, or nil. A supplier is a supplierId, or any other variable that
 // owns an integration and does not name a couple. vars holds the weddingId and the coupleId that the channel has, if its
 // name alone does not show them, or else [event.SharedVar].
-func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
+func (o *Owners) Of(channel string) (supplier, vars map[string]string) {
 	var room [event.MaxChannelSegments]string
 	segments := split(channel, room[:0])
 	if len(segments) < 2 {
 		return nil, nil
 	}
-	supplier, vars = r.mappedOwnerOf(segments)
+	supplier, vars = o.mapped(segments)
 	if vars == nil && len(event.OwnerSegments(segments)) > 1 {
-		vars = r.storedWeddingOn(channel)
+		vars = o.storedWeddingOn(channel)
 	}
 	return supplier, vars
 }
 
-// mappedOwnerOf is like OwnerOf, but knows no weddings.
-func (r *Registry) mappedOwnerOf(segments []string) (supplier, vars map[string]string) {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
+// mapped is like Of, but knows no weddings.
+func (o *Owners) mapped(segments []string) (supplier, vars map[string]string) {
+	o.r.mu.RLock()
+	defer o.r.mu.RUnlock()
 	name, value := "", ""
-	for _, route := range r.index.match(segments, everyType, nil) {
-		if r.index.shares(route) {
+	for _, route := range o.r.index.match(segments, everyType, nil) {
+		if o.r.index.shares(route) {
 			return nil, map[string]string{event.SharedVar: route.mapping.ID}
 		}
 		for _, c := range route.definitions() {
@@ -171,14 +172,14 @@ func (r *Registry) mappedOwnerOf(segments []string) (supplier, vars map[string]s
 			case event.IsCoupleVar(c.name):
 				collect.Put(&vars, c.name, segment)
 			case name == supplierVar: // it takes precedence
-			case c.name == supplierVar, sortsFirst && r.index.owns(c.name, segment):
+			case c.name == supplierVar, sortsFirst && o.r.index.owns(c.name, segment):
 				name, value = c.name, segment
 			}
 		}
 	}
 	if name == "" {
 		name = varOfChannel(segments)
-		value = r.index.supplierAmong(name, event.OwnerSegments(segments))
+		value = o.r.index.supplierAmong(name, event.OwnerSegments(segments))
 	}
 	if value == "" {
 		return nil, vars
@@ -201,9 +202,9 @@ func (x *index) supplierAmong(name string, ids []string) string {
 }
 
 // storedWeddingOn returns the variable for the one of a channel's [event.CoupleSegments] that names a stored wedding, or nil.
-func (r *Registry) storedWeddingOn(channel string) map[string]string {
+func (o *Owners) storedWeddingOn(channel string) map[string]string {
 	kind := event.KindOfChannel(channel)
-	id := only(event.CoupleSegments(channel), func(id string) bool { return r.hasWedding(kind, id) })
+	id := only(event.CoupleSegments(channel), func(id string) bool { return o.hasWedding(kind, id) })
 	if id == "" {
 		return nil
 	}
@@ -224,11 +225,11 @@ func only(ids []string, fits func(string) bool) (found string) {
 	return found
 }
 
-// CapturedByOwner reports whether a mapping that an owner has stored contributes to the result of OwnerOf.
-func (r *Registry) CapturedByOwner(channel string) bool {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return slices.ContainsFunc(r.index.match(strings.Split(channel, ":"), everyType, nil), func(route *route) bool {
+// CapturedByOwner reports whether a mapping that an owner has stored contributes to the result of Of.
+func (o *Owners) CapturedByOwner(channel string) bool {
+	o.r.mu.RLock()
+	defer o.r.mu.RUnlock()
+	return slices.ContainsFunc(o.r.index.match(strings.Split(channel, ":"), everyType, nil), func(route *route) bool {
 		return route.mapping.ChargedTo != "" && len(route.definitions()) > 0
 	})
 }
@@ -248,7 +249,7 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 		e, ok := r.Lookup(t.Integration)
 		if ok && event.IsPlannerChannel(m.Pattern) && !event.MayPlan(e.Integration.Owner, m.Pattern) {
 			add("", "%s receives no events from these channels: they are for the planner only. Choose an integration without an owner", t.Integration)
-		} else if reason := r.foreignTarget(m.Pattern, t); reason != "" && !m.Shared {
+		} else if reason := r.Owners.foreignTarget(m.Pattern, t); reason != "" && !m.Shared {
 			add("", "%s receives no events from these channels: %s. Choose an integration of that owner, or set shared if several owners share the channel",
 				t.Integration, reason)
 		}
@@ -257,14 +258,14 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 }
 
 // foreignTarget says why a pattern's channels are not those of the owner of a target's integration, or returns "".
-func (r *Registry) foreignTarget(pattern string, t event.Target) string {
-	e, ok := r.Lookup(t.Integration)
+func (o *Owners) foreignTarget(pattern string, t event.Target) string {
+	e, ok := o.r.Lookup(t.Integration)
 	if !ok {
 		return ""
 	}
 	segments := strings.Split(pattern, ":")
 	for _, name := range slices.Sorted(maps.Keys(e.Integration.Owner)) {
-		own, named := e.Integration.Owner[name], r.namedOwners(name, segments)
+		own, named := e.Integration.Owner[name], o.named(name, segments)
 		if slices.Contains(segments, "{"+name+"}") || slices.Contains(named, own) {
 			continue
 		}
@@ -275,12 +276,12 @@ func (r *Registry) foreignTarget(pattern string, t event.Target) string {
 	return ""
 }
 
-// namedOwners returns the values of an owner variable that appear in the segments of a channel or a pattern.
-func (r *Registry) namedOwners(name string, segments []string) (values []string) {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	for _, route := range r.index.match(segments, everyType, nil) {
-		if r.index.shares(route) {
+// named returns the values of an owner variable that appear in the segments of a channel or a pattern.
+func (o *Owners) named(name string, segments []string) (values []string) {
+	o.r.mu.RLock()
+	defer o.r.mu.RUnlock()
+	for _, route := range o.r.index.match(segments, everyType, nil) {
+		if o.r.index.shares(route) {
 			return nil
 		}
 		for _, c := range route.definitions() {

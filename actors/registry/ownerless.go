@@ -18,8 +18,8 @@ func LacksOwner(in *event.Integration) bool {
 }
 
 // Ownerless returns the sorted IDs of the integrations for which [LacksOwner] is true.
-func (r *Registry) Ownerless() []string {
-	ids := r.idsOf(func(s *slot) bool { return s.lacksOwner })
+func (o *Owners) Ownerless() []string {
+	ids := o.r.idsOf(func(s *slot) bool { return s.lacksOwner })
 	slices.Sort(ids)
 	return ids
 }

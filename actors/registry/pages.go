@@ -9,12 +9,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// ContactsAfter yields the wanted contacts whose IDs follow after, in the order of their IDs. expected is how many the caller
+// After yields the wanted contacts whose IDs follow after, in the order of their IDs. expected is how many the caller
 // will probably take. wanted must not call the registry. The contacts are shared and must not be modified.
-func (r *Registry) ContactsAfter(after string, expected int, wanted func(*Contact) bool) iter.Seq[*Contact] {
+func (cs *Contacts) After(after string, expected int, wanted func(*Contact) bool) iter.Seq[*Contact] {
 	return func(yield func(*Contact) bool) {
-		for id := range ascending(r, maps.All(r.index.contacts), after, expected, wanted) {
-			if c := r.Contact(id); c != nil && !yield(c) {
+		for id := range ascending(cs.r, maps.All(cs.r.index.contacts), after, expected, wanted) {
+			if c := cs.Get(id); c != nil && !yield(c) {
 				return
 			}
 		}

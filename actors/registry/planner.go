@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
@@ -17,6 +18,12 @@ type Planner struct {
 	Email    string   // may be empty
 	Mobile   string   // in E.164 form; may be empty
 	Accounts []string // the integrations that may send to them, in order of preference
+}
+
+// Planners finds the addresses of the planners, and the accounts that send to them.
+type Planners struct {
+	r    *Registry
+	find atomic.Pointer[func(agency string) []string] // see Use
 }
 
 // plannerAddress is one of the planner's addresses.
@@ -33,15 +40,15 @@ func (s *Settings) plannerAddresses() []plannerAddress {
 	}, func(a plannerAddress) bool { return a.to == "" })
 }
 
-// FindPlanners sets the function that returns the email addresses of an agency's planners, or of the installation's if the agency
+// Use sets the function that returns the email addresses of an agency's planners, or of the installation's if the agency
 // is empty. They are notified while the settings have no address.
-func (r *Registry) FindPlanners(find func(agency string) []string) { r.planners.Store(&find) }
+func (p *Planners) Use(find func(agency string) []string) { p.find.Store(&find) }
 
-// addressesOfPlanners returns the addresses in an agency's settings or, if there are none, those of its planners. fallback
+// addresses returns the addresses in an agency's settings or, if there are none, those of its planners. fallback
 // reports which.
-func (r *Registry) addressesOfPlanners(agency string) (all []plannerAddress, fallback bool) {
-	find := r.planners.Load()
-	if all = r.SettingsOf(agency).plannerAddresses(); len(all) > 0 || find == nil {
+func (p *Planners) addresses(agency string) (all []plannerAddress, fallback bool) {
+	find := p.find.Load()
+	if all = p.r.Settings.Of(agency).plannerAddresses(); len(all) > 0 || find == nil {
 		return all, false
 	}
 	for _, email := range (*find)(agency) {
@@ -50,9 +57,9 @@ func (r *Registry) addressesOfPlanners(agency string) (all []plannerAddress, fal
 	return all, true
 }
 
-// IsPlannersAddress reports whether an address gets an agency's notifications without a mapping.
-func (r *Registry) IsPlannersAddress(agency, to string) bool {
-	all, _ := r.addressesOfPlanners(agency)
+// HasAddress reports whether an address gets an agency's notifications without a mapping.
+func (p *Planners) HasAddress(agency, to string) bool {
+	all, _ := p.addresses(agency)
 	return slices.ContainsFunc(all, func(a plannerAddress) bool { return a.to == to })
 }
 
@@ -70,11 +77,11 @@ func (a *plannerAddress) wants(ev *event.Event) bool {
 	return false
 }
 
-// plannerAccount returns the account that sends to one of the planner's addresses, or nil.
-func (r *Registry) plannerAccount(a *plannerAddress, channel string) *Entry {
+// account returns the account that sends to one of the planner's addresses, or nil.
+func (p *Planners) account(a *plannerAddress, channel string) *Entry {
 	for _, kind := range a.kinds {
-		for _, id := range r.SettingsOf(event.AgencyOfChannel(channel)).Accounts {
-			e, ok := r.Lookup(id)
+		for _, id := range p.r.Settings.Of(event.AgencyOfChannel(channel)).Accounts {
+			e, ok := p.r.Lookup(id)
 			usable := ok && contract.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled
 			if usable && event.MayPlan(e.Integration.Owner, channel) {
 				return e
@@ -84,22 +91,22 @@ func (r *Registry) plannerAccount(a *plannerAddress, channel string) *Entry {
 	return nil
 }
 
-// PlannerUnreachable returns the planner's addresses to which no account can send.
-func (r *Registry) PlannerUnreachable() (all []string) {
-	for _, a := range r.Settings().plannerAddresses() {
-		if r.plannerAccount(&a, event.PlannerChannel) == nil {
+// Unreachable returns the planner's addresses to which no account can send.
+func (p *Planners) Unreachable() (all []string) {
+	for _, a := range p.r.Settings.Installation().plannerAddresses() {
+		if p.account(&a, event.PlannerChannel) == nil {
 			all = append(all, a.to)
 		}
 	}
 	return all
 }
 
-// addPlanner adds a match for each of the planner's addresses that wants an event and does not get it through a mapping.
-func (r *Registry) addPlanner(ev *event.Event, chosen []Match) []Match {
+// addMatches adds a match for each of the planner's addresses that wants an event and does not get it through a mapping.
+func (p *Planners) addMatches(ev *event.Event, chosen []Match) []Match {
 	if !strings.HasPrefix(ev.Channel, event.PlannerChannel) {
 		return chosen
 	}
-	all, fallback := r.addressesOfPlanners(event.AgencyOfChannel(ev.Channel))
+	all, fallback := p.addresses(event.AgencyOfChannel(ev.Channel))
 	toPerson := func(m Match) bool { return contract.ReachOf(m.Entry.Integration.Category).Personal() }
 	if fallback && (ev.Type == event.WeddingPreflight || slices.ContainsFunc(chosen, toPerson)) { // nobody has asked for a daily mail
 		return chosen
@@ -108,7 +115,7 @@ func (r *Registry) addPlanner(ev *event.Event, chosen []Match) []Match {
 		if !a.wants(ev) || slices.ContainsFunc(chosen, func(m Match) bool { return m.sendsTo(a.to) }) {
 			continue
 		}
-		if account := r.plannerAccount(&a, ev.Channel); account != nil {
+		if account := p.account(&a, ev.Channel); account != nil {
 			own := Match{Entry: account, Recipient: a.to, Mapping: a.setting}
 			chosen = append(slices.DeleteFunc(chosen, func(m Match) bool { return m.same(&own) }), own) // a mapping that cannot be evaluated
 		}

@@ -36,7 +36,7 @@ func TestPlannerNeedsNoMapping(t *testing.T) {
 	server := json.RawMessage(`{"host":"smtp.example.com","from":"office@agency.example","to":"office@agency.example"}`)
 
 	put(t, r, event.Integration{ID: "theirs", Vendor: "email", Settings: server, Owner: map[string]string{"supplierId": "9"}})
-	if got := r.PlannerUnreachable(); !slices.Equal(got, []string{email, mobile}) {
+	if got := r.Planners.Unreachable(); !slices.Equal(got, []string{email, mobile}) {
 		t.Errorf("without an account of the installation, %q are unreachable", got)
 	}
 	expect(r, channel, event.WeddingDeclined, `{}`, "")
@@ -45,7 +45,7 @@ func TestPlannerNeedsNoMapping(t *testing.T) {
 	put(t, r, event.Integration{ID: "chat", Vendor: "whatsapp", Settings: json.RawMessage(`{"phone_number_id":"106540352242922","to":"+34600000001"}`)})
 	expect(r, channel, event.WeddingDeclined, `{}`, "chat>"+mobile+" "+byMail)
 	put(t, r, event.Integration{ID: "texts", Vendor: "sms", Settings: json.RawMessage(`{"account_sid":"AC` + strings.Repeat("0", 32) + `","from":"+15005550006","to":"+34600000001"}`)})
-	if got := r.PlannerUnreachable(); got != nil {
+	if got := r.Planners.Unreachable(); got != nil {
 		t.Errorf("%q are still unreachable", got)
 	}
 	for _, eventType := range []string{event.WeddingDeclined, event.WeddingCallNeeded, event.WeddingConflict, event.WeddingReplied} {

@@ -29,9 +29,9 @@ const minOwnerBytes = 128 << 10
 // agencyFactor is how many times more integrations and mappings an agency may have, because its contacts count too.
 const agencyFactor = 20
 
-// AgencyOfTenant returns the agency that a tenant is, or "" if it is not an existing one.
-func (r *Registry) AgencyOfTenant(tenant string) string {
-	if id, ok := strings.CutPrefix(tenant, event.AgencyVar+"="); ok && r.Stored(id) != nil {
+// OfTenant returns the agency that a tenant is, or "" if it is not an existing one.
+func (as *Agencies) OfTenant(tenant string) string {
+	if id, ok := strings.CutPrefix(tenant, event.AgencyVar+"="); ok && as.r.Settings.Stored(id) != nil {
 		return id
 	}
 	return ""
@@ -45,17 +45,19 @@ type meteredBucket interface {
 
 var _ meteredBucket = (*journal.Bucket)(nil)
 
-// quota holds the limits per owner. It serializes each tenant's writes on this node, so concurrent writes can
+// Quota holds the limits per owner. It serializes each tenant's writes on this node, so concurrent writes can
 // exceed a limit only by one record for each other node, and by writes that were abandoned before they took effect.
-type quota struct {
+type Quota struct {
+	r       *Registry
 	limit   usage // a byte limit of 0 means none
 	refused *prometheus.CounterVec
 
 	writing sync.Map // by tenant, a channel that is closed when the write ends
 }
 
-func newQuota(ctx context.Context, c Config) (*quota, error) {
-	q := &quota{
+func newQuota(ctx context.Context, r *Registry, c Config) (*Quota, error) {
+	q := &Quota{
+		r:     r,
 		limit: usage{integrations: c.Owners.MaxIntegrations, mappings: c.Owners.MaxMappings},
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_owner_writes_refused_total", Help: "Configuration writes that were refused because their owner had reached a limit.",
@@ -90,7 +92,7 @@ func shareOf(ctx context.Context, b Bucket, percent int) (int, error) {
 }
 
 // lock waits until the tenant has no other write in progress on this node.
-func (q *quota) lock(ctx context.Context, tenant string) (unlock func(), err error) {
+func (q *Quota) lock(ctx context.Context, tenant string) (unlock func(), err error) {
 	own := make(chan struct{})
 	for {
 		other, busy := q.writing.LoadOrStore(tenant, own)
@@ -109,43 +111,43 @@ func (q *quota) lock(ctx context.Context, tenant string) (unlock func(), err err
 	}
 }
 
-// withinQuota calls write, unless the result of growth would take the tenant over a limit. write must return only
+// within calls write, unless the result of growth would take the tenant over a limit. write must return only
 // when its change is visible in the index.
-func (r *Registry) withinQuota(ctx context.Context, tenant string, growth func() usage, write func() error) error {
+func (q *Quota) within(ctx context.Context, tenant string, growth func() usage, write func() error) error {
 	if tenant == "" {
 		return write()
 	}
-	unlock, err := r.quota.lock(ctx, tenant)
+	unlock, err := q.lock(ctx, tenant)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	if limit := r.exceeded(tenant, growth()); limit != nil {
-		r.quota.refused.WithLabelValues(limit.Setting).Inc()
+	if limit := q.exceeded(tenant, growth()); limit != nil {
+		q.refused.WithLabelValues(limit.Setting).Inc()
 		return limit
 	}
 	return write()
 }
 
-// checkQuota returns the error that withinQuota would return for the growth.
-func (r *Registry) checkQuota(tenant string, growth usage) error {
-	if limit := r.exceeded(tenant, growth); limit != nil {
+// check returns the error that within would return for the growth.
+func (q *Quota) check(tenant string, growth usage) error {
+	if limit := q.exceeded(tenant, growth); limit != nil {
 		return limit
 	}
 	return nil
 }
 
 // exceeded returns the limit that the growth would exceed, or nil. An amount that does not grow exceeds no limit.
-func (r *Registry) exceeded(tenant string, growth usage) *event.OwnerLimitError {
-	r.mu.RLock()
-	used := r.index.usage[idOfTenant(tenant)]
-	r.mu.RUnlock()
+func (q *Quota) exceeded(tenant string, growth usage) *event.OwnerLimitError {
+	q.r.mu.RLock()
+	used := q.r.index.usage[idOfTenant(tenant)]
+	q.r.mu.RUnlock()
 	over := func(used, growth, limit int) bool {
 		limited := tenant != "" && limit > 0
 		return limited && growth > 0 && used+growth > limit
 	}
-	limit, e := r.quota.limit, &event.OwnerLimitError{Tenant: tenant, Setting: settingBytes, Limit: r.config.Owners.ConfigPercent}
-	if r.AgencyOfTenant(tenant) != "" {
+	limit, e := q.limit, &event.OwnerLimitError{Tenant: tenant, Setting: settingBytes, Limit: q.r.config.Owners.ConfigPercent}
+	if q.r.Agencies.OfTenant(tenant) != "" {
 		limit.integrations, limit.mappings = agencyFactor*limit.integrations, agencyFactor*limit.mappings
 	}
 	switch {
@@ -164,7 +166,7 @@ func (r *Registry) exceeded(tenant string, growth usage) *event.OwnerLimitError 
 }
 
 // integrationGrowth returns what storing an integration would add to its tenant's usage.
-func (r *Registry) integrationGrowth(in event.Integration) usage {
+func (q *Quota) integrationGrowth(in event.Integration) usage {
 	// The fields that the registry maintains are left out, and so is Disabled, so that an owner who is above her
 	// limit can still change an address or disable an integration.
 	size := func(in event.Integration) int {
@@ -172,7 +174,7 @@ func (r *Registry) integrationGrowth(in event.Integration) usage {
 		in.Created, in.HandedOver, in.Resumed, in.OldSecretsEnd = time.Time{}, time.Time{}, time.Time{}, time.Time{}
 		return jsonSize(in)
 	}
-	was := r.secretsOf(in.ID)
+	was := q.r.Secrets.snapshot(in.ID)
 	if was.entry == nil || was.entry.Integration.Tenant() != in.Tenant() {
 		return usage{integrations: 1, config: size(in) + recordOverhead, secrets: storedSize(was.sealed)}
 	}
@@ -181,10 +183,10 @@ func (r *Registry) integrationGrowth(in event.Integration) usage {
 
 // mappingGrowth returns what storing a mapping would add to its tenant's usage. A stored mapping that is charged
 // for the first time does not count as new.
-func (r *Registry) mappingGrowth(m event.Mapping) usage {
-	r.mu.RLock()
-	was := r.index.mappings[m.ID]
-	r.mu.RUnlock()
+func (q *Quota) mappingGrowth(m event.Mapping) usage {
+	q.r.mu.RLock()
+	was := q.r.index.mappings[m.ID]
+	q.r.mu.RUnlock()
 	if was == nil {
 		return usage{mappings: 1, config: jsonSize(m) + recordOverhead}
 	}
@@ -209,19 +211,19 @@ func jsonSize(v any) int {
 // CreateCharged creates a record in the config bucket that belongs to another package, such as an API key. data
 // is a JSON object whose field chargedTo is the tenant. CreateCharged returns an *event.OwnerLimitError if the
 // tenant has no room for it.
-func (r *Registry) CreateCharged(ctx context.Context, tenant, key string, data []byte) error {
-	return r.withinQuota(ctx, tenant, func() usage { return usage{config: storedSize(data)} }, func() error {
-		revision, err := r.config.Store.Config.Create(ctx, key, data)
+func (q *Quota) CreateCharged(ctx context.Context, tenant, key string, data []byte) error {
+	return q.within(ctx, tenant, func() usage { return usage{config: storedSize(data)} }, func() error {
+		revision, err := q.r.config.Store.Config.Create(ctx, key, data)
 		if err != nil {
 			return err
 		}
-		return r.awaitAllNodes(ctx, recordKey{configBucket, key}, revision)
+		return q.r.awaitAllNodes(ctx, recordKey{configBucket, key}, revision)
 	})
 }
 
 // DeleteCharged deletes a record from the config bucket, and charges its delete marker to the tenant, if any.
-func (r *Registry) DeleteCharged(ctx context.Context, tenant, key string) error {
-	return deleteRecord(ctx, r.config.Store.Config, key, idOfTenant(tenant), 0)
+func (q *Quota) DeleteCharged(ctx context.Context, tenant, key string) error {
+	return deleteRecord(ctx, q.r.config.Store.Config, key, idOfTenant(tenant), 0)
 }
 
 // deleteRecord deletes a record and keeps its delete marker charged to the tenant. Most markers stay, so

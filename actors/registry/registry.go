@@ -100,29 +100,25 @@ func (c Config) Validate() error {
 // Registry holds the configuration of all integrations and mappings, and keeps it up to date from the log. It is
 // safe for concurrent use. Lookups use only memory and hold a read lock for microseconds.
 type Registry struct {
-	planners atomic.Pointer[func(agency string) []string] // see FindPlanners
+	Agencies *Agencies
+	Basis    *Basis
+	Contacts *Contacts
+	Owners   *Owners
+	Planners *Planners
+	Quota    *Quota
+	Secrets  *SecretStore
+	Settings *SettingsStore
+	grants   *grantStore
 
-	config   Config
+	replica
+
 	log      zerolog.Logger
 	cancel   context.CancelFunc
-	open     context.Context // done after Close
 	watches  sync.WaitGroup
-	renewing *semaphore.Weighted // each renewal of a token holds one unit, and Close takes all
-	readers  *journal.Readers
-	quota    *quota
+	weddings atomic.Pointer[Weddings]
 
-	settings sync.Map // a *Stored for each agency, and for the installation under ""
-
-	hasAgencies atomic.Bool // set once there has been one
-	weddings    atomic.Pointer[Weddings]
-
-	mu          sync.RWMutex // guards the eight fields below
-	index       *index
+	// mu also guards these three.
 	fingerprint fingerprint
-	replaced    collect.Recent[string, time.Time] // when a record was last changed or deleted, by key
-	problems    map[recordKey]Problem
-	applied     map[string]uint64  // the last revision received from each bucket's watch
-	changed     chan struct{}      // closed and replaced by the next change
 	remapped    chan struct{}      // like changed, for the mappings, the settings and the contacts' roles
 	subscribers []*func(id string) // copied on write, so that it can be iterated without the lock
 
@@ -136,26 +132,25 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
-	quota, err := newQuota(ctx, config)
-	if err != nil {
+	r := &Registry{log: config.Logger, remapped: make(chan struct{})}
+	var err error
+	if r.Quota, err = newQuota(ctx, r, config); err != nil {
 		return nil, err
 	}
 	watching, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	r := &Registry{
-		config: config, log: config.Logger, quota: quota, cancel: cancel, open: watching,
-		index:    newIndex(&config),
-		problems: map[recordKey]Problem{},
-		applied:  map[string]uint64{},
-		changed:  make(chan struct{}),
-		remapped: make(chan struct{}),
-		renewing: semaphore.NewWeighted(math.MaxInt64),
-	}
-	r.index.stored, r.index.tokenSourceOf = r.Stored, r.tokenSourceOf
+	r.cancel = cancel
+	r.init(watching, config)
+	r.Agencies = &Agencies{r}
+	r.Basis = &Basis{r: r}
+	r.Contacts = &Contacts{r}
+	r.Owners = &Owners{r}
+	r.Planners = &Planners{r: r}
+	r.Secrets = &SecretStore{r}
+	r.Settings = &SettingsStore{r: r}
+	r.grants = &grantStore{r: r, renewing: semaphore.NewWeighted(math.MaxInt64)}
+	r.index.stored, r.index.tokenSourceOf = r.Settings.Stored, r.grants.tokenSource
 	r.fingerprint = newFingerprint(&config)
-	r.setStored("", Stored{})
-	r.readers = journal.NewReaders(config.Nodes, "registry.applied", r.log, func(ctx context.Context, bucket string, revision uint64) error {
-		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
-	})
+	r.Settings.set("", Stored{})
 	for name, bucket := range map[string]Bucket{configBucket: config.Store.Config, secretsBucket: config.Store.Secrets} {
 		watch := config.Jobs.Watch(name+"-watch", func(ctx context.Context, ready func()) error {
 			return bucket.Watch(ctx, func(c journal.Change) { r.applyChange(name, c) }, ready)
@@ -166,9 +161,9 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 		}
 	}
 	if config.Node != "" {
-		r.reportAndReseal(ctx)
-		r.watches.Go(func() { config.Jobs.Loop(watching, "master-key", r.maintainKeys) })
-		r.watches.Go(func() { config.Jobs.Loop(watching, "secret-expiry", r.retireSecrets) })
+		r.Secrets.reportAndReseal(ctx)
+		r.watches.Go(func() { config.Jobs.Loop(watching, "master-key", r.Secrets.maintainKeys) })
+		r.watches.Go(func() { config.Jobs.Loop(watching, "secret-expiry", r.Secrets.keepRetiring) })
 	}
 	return r, nil
 }
@@ -177,12 +172,12 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 // Afterwards, reads return the last known configuration and writes return ErrClosed. It is safe to call Close more than once.
 func (r *Registry) Close() {
 	defer time.AfterFunc(renewalGrace, r.cancel).Stop()
-	_ = r.renewing.Acquire(context.Background(), math.MaxInt64) // it fails only with its context
+	_ = r.grants.renewing.Acquire(context.Background(), math.MaxInt64) // it fails only with its context
 	r.cancel()
-	r.renewing.Release(math.MaxInt64)
+	r.grants.renewing.Release(math.MaxInt64)
 	r.watches.Wait()
 	if r.config.Node != "" {
-		r.removeKeyReport()
+		r.Secrets.removeKeyReport()
 	}
 }
 
@@ -204,15 +199,15 @@ func (r *Registry) Resolve(ev *event.Event) []Match {
 func (r *Registry) Explain(ev *event.Event) (chosen, passed []Match) { return r.explain(ev, nil) }
 
 func (r *Registry) explain(ev *event.Event, trial *Trial) (chosen, passed []Match) {
-	about := r.subjectOf(ev)
+	about := r.Agencies.subjectOf(ev)
 	r.mu.RLock()
 	found, open := r.index.resolve(ev.Channel, ev.Type, about, trial)
 	r.mu.RUnlock()
-	found = r.withinAgencies(about, found)
+	found = r.Agencies.filter(about, found)
 	if open {
 		found, passed = choose(ev, found) // outside the lock, because expressions can be slow
 	}
-	return withinLoadRun(ev, r.addPlanner(ev, found)), withinLoadRun(ev, passed)
+	return withinLoadRun(ev, r.Planners.addMatches(ev, found)), withinLoadRun(ev, passed)
 }
 
 // Fanout estimates how many matches Resolve would return. It neither reads the payload nor evaluates conditions.

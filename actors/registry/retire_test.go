@@ -38,16 +38,16 @@ func TestOldSecretsEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.RetireDue(t.Context()) // no expiry is set
+	r.Secrets.RetireDue(t.Context()) // no expiry is set
 	old("signing")
 	if err := r.RetireSecretsAt(t.Context(), "crm", now.Add(time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	put(t, r, studio("crm", "1")) // an unrelated change keeps the expiry
-	r.RetireDue(t.Context())
+	r.Secrets.RetireDue(t.Context())
 	old("signing")
 	ahead.Store(int64(time.Hour))
-	r.RetireDue(t.Context())
+	r.Secrets.RetireDue(t.Context())
 	old("")
 	if e, _ := r.Lookup("crm"); !e.Integration.OldSecretsEnd.IsZero() {
 		t.Errorf("an end is left: %s", e.Integration.OldSecretsEnd)

@@ -69,7 +69,7 @@ func AddKey(keysetJSON []byte) ([]byte, error) {
 }
 
 // PromoteKey returns the master key with its newest key as the primary key. The older keys can still decrypt. A
-// node that starts with the result re-encrypts all secrets; see [Registry.Reseal].
+// node that starts with the result re-encrypts all secrets; see [SecretStore.Reseal].
 func PromoteKey(keysetJSON []byte) ([]byte, error) {
 	return editKeyset(keysetJSON, "promote master key", func(m *keyset.Manager, info *tinkpb.KeysetInfo) error { return m.SetPrimary(newestKey(info)) })
 }

@@ -23,6 +23,9 @@ const secretField = "secrets."
 // maxSecretValues is the number of values kept per secret: the current one and the previous one.
 const maxSecretValues = 2
 
+// SecretStore changes the sealed secrets, retires their previous values, and re-encrypts them with a new master key.
+type SecretStore struct{ r *Registry }
+
 // secretsSnapshot is a snapshot of an integration's sealed secrets in the index.
 type secretsSnapshot struct {
 	entry    *Entry
@@ -30,11 +33,11 @@ type secretsSnapshot struct {
 	revision uint64
 }
 
-func (r *Registry) secretsOf(id string) secretsSnapshot {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	s := cmp.Or(r.index.integrations[id], &slot{})
-	return secretsSnapshot{r.index.entry(id), s.sealed, s.secretsRevision}
+func (v *SecretStore) snapshot(id string) secretsSnapshot {
+	v.r.mu.RLock()
+	defer v.r.mu.RUnlock()
+	s := cmp.Or(v.r.index.integrations[id], &slot{})
+	return secretsSnapshot{v.r.index.entry(id), s.sealed, s.secretsRevision}
 }
 
 // SetSecrets updates an integration's secrets. Omitted secrets keep their values, and an empty value removes a
@@ -54,17 +57,17 @@ func (r *Registry) secretsOf(id string) secretsSnapshot {
 // an error, so that they can be set one at a time. It returns an *event.OwnerLimitError if the secrets grow and the
 // integration's tenant has no room for them.
 func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
-	return r.storeSecrets(ctx, id, values, false)
+	return r.Secrets.set(ctx, id, values, false)
 }
 
 // ForceSecrets is like SetSecrets, but also accepts a secret's former values.
 func (r *Registry) ForceSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
-	return r.storeSecrets(ctx, id, values, true)
+	return r.Secrets.set(ctx, id, values, true)
 }
 
-func (r *Registry) storeSecrets(ctx context.Context, id string, values map[string]event.Secret, force bool) error {
+func (v *SecretStore) set(ctx context.Context, id string, values map[string]event.Secret, force bool) error {
 	var to []string // the new addresses, if they have changed
-	err := r.changeSecrets(ctx, id, func(e *Entry, secrets event.Secrets) error {
+	err := v.change(ctx, id, func(e *Entry, secrets event.Secrets) error {
 		if to = nil; len(e.Integration.SecretsFor) > 0 {
 			to = addresses(&e.Integration)
 			maps.DeleteFunc(secrets, func(name string, _ []event.Secret) bool {
@@ -76,17 +79,17 @@ func (r *Registry) storeSecrets(ctx context.Context, id string, values map[strin
 				delete(secrets, retiredPrefix+name)
 			}
 		}
-		return setSecrets(e.Integration, secrets, r.sparingCopy(id, secrets, values))
+		return setSecrets(e.Integration, secrets, v.r.grants.sparingCopy(id, secrets, values))
 	})
 	refresh, given := values[grant.SecretName]
 	removed := given && refresh.Reveal() == ""
-	if _, _, unreadable := r.grantOf(id); err == nil && (removed || to != nil || unreadable != nil) {
-		err = r.removeGrant(ctx, id)
+	if _, _, unreadable := v.r.grants.get(id); err == nil && (removed || to != nil || unreadable != nil) {
+		err = v.r.grants.remove(ctx, id)
 	}
 	if err != nil || to == nil {
 		return err
 	}
-	return r.recordSecretAddresses(ctx, id, to)
+	return v.recordAddresses(ctx, id, to)
 }
 
 // setSecrets validates values and adds them to secrets.
@@ -137,21 +140,21 @@ func rotate(secrets event.Secrets, name string, value event.Secret) {
 	}
 }
 
-// changeSecrets applies edit to an integration's secrets, stores the result and waits until it is visible. After a
+// change applies edit to an integration's secrets, stores the result and waits until it is visible. After a
 // concurrent update, it applies edit again to the new version.
-func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entry, event.Secrets) error) error {
+func (v *SecretStore) change(ctx context.Context, id string, edit func(*Entry, event.Secrets) error) error {
 	key := recordKey{secretsBucket, integrationPrefix + id}
-	return r.retry(ctx, key, func() (uint64, error) {
-		was := r.secretsOf(id)
+	return v.r.retry(ctx, key, func() (uint64, error) {
+		was := v.snapshot(id)
 		if was.entry == nil {
 			return 0, fmt.Errorf("%s: %w", key.key, ErrNotFound)
 		}
-		sealed, growth, err := r.edit(ctx, was, id, edit)
+		sealed, growth, err := v.edit(ctx, was, id, edit)
 		if sealed == nil || err != nil {
 			return 0, err
 		}
-		return was.revision, r.withinQuota(ctx, was.entry.Integration.Tenant(), func() usage { return growth }, func() error {
-			_, err := r.swap(ctx, key, sealed, was.revision)
+		return was.revision, v.r.Quota.within(ctx, was.entry.Integration.Tenant(), func() usage { return growth }, func() error {
+			_, err := v.r.swap(ctx, key, sealed, was.revision)
 			return err
 		})
 	})
@@ -159,10 +162,10 @@ func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entr
 
 // edit decrypts the secrets, applies edit and encrypts the result. sealed is nil if nothing changed. growth is
 // zero unless the current values are larger than before.
-func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edit func(*Entry, event.Secrets) error) (sealed []byte, growth usage, err error) {
-	before, err := r.config.Sealer.Open(id, was.sealed)
-	if errors.Is(err, ErrSeal) && !r.config.Sealer.Opens(sealedBy(was.sealed)) {
-		all, unknown := r.MasterKeys(ctx)
+func (v *SecretStore) edit(ctx context.Context, was secretsSnapshot, id string, edit func(*Entry, event.Secrets) error) (sealed []byte, growth usage, err error) {
+	before, err := v.r.config.Sealer.Open(id, was.sealed)
+	if errors.Is(err, ErrSeal) && !v.r.config.Sealer.Opens(sealedBy(was.sealed)) {
+		all, unknown := v.r.MasterKeys(ctx)
 		if unknown == nil && len(all.Nodes) > 0 && len(all.Without(sealedBy(was.sealed))) == len(all.Nodes) {
 			before, err = event.Secrets{}, nil
 		}
@@ -177,7 +180,7 @@ func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edi
 	if maps.EqualFunc(before, after, func(a, b []event.Secret) bool { return slices.EqualFunc(a, b, event.Secret.Equal) }) {
 		return nil, growth, nil
 	}
-	if sealed, err = r.config.Sealer.Seal(id, after); currentSize(after) > currentSize(before) {
+	if sealed, err = v.r.config.Sealer.Seal(id, after); currentSize(after) > currentSize(before) {
 		growth.secrets = storedSize(sealed) - storedSize(was.sealed)
 	}
 	return sealed, growth, err
@@ -197,18 +200,18 @@ func fieldNames(fields []contract.Field) string {
 // retireEvery is the interval between checks for expired secrets.
 const retireEvery = time.Minute
 
-// retireSecrets calls RetireDue periodically until ctx is done.
-func (r *Registry) retireSecrets(ctx context.Context) {
-	loop := r.config.Clock.NewLoop("retiring secrets")
+// keepRetiring calls RetireDue periodically until ctx is done.
+func (v *SecretStore) keepRetiring(ctx context.Context) {
+	loop := v.r.config.Clock.NewLoop("retiring secrets")
 	defer loop.End()
 	for loop.Poll(ctx, retireEvery) {
-		r.RetireDue(ctx)
+		v.RetireDue(ctx)
 	}
 }
 
 // RetireSecrets completes a rotation by removing the previous values, so that they no longer sign or verify.
 func (r *Registry) RetireSecrets(ctx context.Context, id string) error {
-	err := r.changeSecrets(ctx, id, func(_ *Entry, secrets event.Secrets) error {
+	err := r.Secrets.change(ctx, id, func(_ *Entry, secrets event.Secrets) error {
 		for name, values := range withoutRetired(secrets) {
 			if len(values) > 1 && name != grant.SecretName { // the grant knows its former refresh tokens
 				markRetired(secrets, name, values[1])
@@ -245,21 +248,21 @@ func (e *Entry) OldSecrets() []string {
 }
 
 // RetireDue retires the previous secrets that have expired. The registry calls it every minute.
-func (r *Registry) RetireDue(ctx context.Context) {
-	now := r.config.Now()
+func (v *SecretStore) RetireDue(ctx context.Context) {
+	now := v.r.config.Now()
 	var due []string
-	r.mu.RLock()
-	for id, at := range r.index.secretExpiries {
+	v.r.mu.RLock()
+	for id, at := range v.r.index.secretExpiries {
 		if !now.Before(at) {
 			due = append(due, id)
 		}
 	}
-	r.mu.RUnlock()
+	v.r.mu.RUnlock()
 	for _, id := range due {
-		if err := r.RetireSecrets(ctx, id); err != nil {
-			r.log.Warn().Err(err).Str("integration", id).Msg("cannot retire expired secrets; retrying in a minute")
+		if err := v.r.RetireSecrets(ctx, id); err != nil {
+			v.r.log.Warn().Err(err).Str("integration", id).Msg("cannot retire expired secrets; retrying in a minute")
 			continue
 		}
-		r.log.Info().Str("integration", id).Msg("expired secrets retired")
+		v.r.log.Info().Str("integration", id).Msg("expired secrets retired")
 	}
 }

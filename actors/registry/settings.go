@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -129,42 +131,49 @@ func webURL(text string) *url.URL {
 	return u
 }
 
+// SettingsStore has the settings of the installation and of each agency.
+type SettingsStore struct {
+	r           *Registry
+	records     sync.Map    // a *Stored for each agency, and for the installation under ""
+	hasAgencies atomic.Bool // set once there has been one
+}
+
 // Fixed returns the JSON names of the settings that Config.Fixed has, in order.
-func (r *Registry) Fixed() []string {
+func (ss *SettingsStore) Fixed() []string {
 	var set map[string]json.RawMessage
-	data, _ := json.Marshal(r.config.Fixed) // text cannot fail
+	data, _ := json.Marshal(ss.r.config.Fixed) // text cannot fail
 	_ = json.Unmarshal(data, &set)
 	return slices.Sorted(maps.Keys(set))
 }
 
-// Settings returns the installation's settings that are in effect. The result is shared and must not be modified.
-func (r *Registry) Settings() *Settings { return r.SettingsOf("") }
+// Installation returns the installation's settings that are in effect. The result is shared and must not be modified.
+func (ss *SettingsStore) Installation() *Settings { return ss.Of("") }
 
 // noSettings applies until the installation has a record. It is never modified.
 var noSettings Settings
 
-// SettingsOf is like Settings, for an agency. It returns the installation's if there is no such agency.
-func (r *Registry) SettingsOf(agency string) *Settings {
-	if s := r.Stored(agency); s != nil {
+// Of is like Installation, for an agency. It returns the installation's if there is no such agency.
+func (ss *SettingsStore) Of(agency string) *Settings {
+	if s := ss.Stored(agency); s != nil {
 		return &s.merged
 	}
 	if agency != "" {
-		return r.SettingsOf("")
+		return ss.Of("")
 	}
 	return &noSettings
 }
 
 // Stored returns the record of an agency, or nil if there is none. The empty ID stands for the installation. The record is
 // shared and must not be modified.
-func (r *Registry) Stored(agency string) *Stored {
-	found, _ := r.settings.Load(agency)
+func (ss *SettingsStore) Stored(agency string) *Stored {
+	found, _ := ss.records.Load(agency)
 	s, _ := found.(*Stored)
 	return s
 }
 
-// Agencies returns the sorted IDs of all agencies.
-func (r *Registry) Agencies() (ids []string) {
-	for key := range r.settings.Range {
+// IDs returns the sorted IDs of all agencies.
+func (as *Agencies) IDs() (ids []string) {
+	for key := range as.r.Settings.records.Range {
 		if id, _ := key.(string); id != "" {
 			ids = append(ids, id)
 		}
@@ -179,24 +188,24 @@ func settingsKeyOf(agency string) recordKey {
 
 // Change stores the record of the installation or an agency as edit leaves it, and creates the agency if necessary. It
 // calls edit again if another write comes first.
-func (r *Registry) Change(ctx context.Context, agency string, edit func(*Stored) error) error {
+func (ss *SettingsStore) Change(ctx context.Context, agency string, edit func(*Stored) error) error {
 	key := settingsKeyOf(agency)
-	return r.retry(ctx, key, func() (uint64, error) {
-		old, s := cmp.Or(r.Stored(agency), &Stored{}), Stored{}
+	return ss.r.retry(ctx, key, func() (uint64, error) {
+		old, s := cmp.Or(ss.Stored(agency), &Stored{}), Stored{}
 		overlay(&s, old)
 		s.V = event.Version
 		err := edit(&s)
 		if err == nil {
 			data, _ := json.Marshal(s) // text cannot fail
-			_, err = r.swap(ctx, key, data, old.revision)
+			_, err = ss.r.swap(ctx, key, data, old.revision)
 		}
 		return old.revision, err
 	})
 }
 
-// DeleteAgency removes an agency's record. It returns ErrNotFound if there is none.
-func (r *Registry) DeleteAgency(ctx context.Context, agency string) error {
-	return r.remove(ctx, settingsKeyOf(agency))
+// Delete removes an agency's record. It returns ErrNotFound if there is none.
+func (as *Agencies) Delete(ctx context.Context, agency string) error {
+	return as.r.remove(ctx, settingsKeyOf(agency))
 }
 
 // overlay sets the fields that each layer has, in order. The result shares no memory with the layers.
@@ -207,23 +216,23 @@ func overlay[T any](to *T, layers ...*T) {
 	}
 }
 
-// setStored makes a record current. It removes an agency whose record has no revision.
-func (r *Registry) setStored(agency string, s Stored) bool {
+// set makes a record current. It removes an agency whose record has no revision.
+func (ss *SettingsStore) set(agency string, s Stored) bool {
 	switch s.merged = (Settings{}); {
 	case agency == "":
-		overlay(&s.merged, &s.Settings, &r.config.Fixed)
-		r.settings.Store(agency, &s)
-		for _, id := range r.Agencies() {
-			r.setStored(id, *r.Stored(id))
+		overlay(&s.merged, &s.Settings, &ss.r.config.Fixed)
+		ss.records.Store(agency, &s)
+		for _, id := range ss.r.Agencies.IDs() {
+			ss.set(id, *ss.Stored(id))
 		}
 	case s.revision == 0:
-		r.settings.Delete(agency)
+		ss.records.Delete(agency)
 	default:
-		r.hasAgencies.Store(true)
-		defaults := *r.Settings()
+		ss.hasAgencies.Store(true)
+		defaults := *ss.Installation()
 		defaults.PlannerEmail, defaults.PlannerMobile = "", "" // they are another planner's
 		overlay(&s.merged, &defaults, &s.Settings)
-		r.settings.Store(agency, &s)
+		ss.records.Store(agency, &s)
 	}
 	return true
 }

@@ -8,10 +8,10 @@ import (
 )
 
 // IsShared reports whether a mapping declares that several owners share a channel.
-func (r *Registry) IsShared(channel string) bool {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return slices.ContainsFunc(r.index.match(strings.Split(channel, ":"), everyType, nil), r.index.shares)
+func (o *Owners) IsShared(channel string) bool {
+	o.r.mu.RLock()
+	defer o.r.mu.RUnlock()
+	return slices.ContainsFunc(o.r.index.match(strings.Split(channel, ":"), everyType, nil), o.r.index.shares)
 }
 
 // shares reports whether a route declares its channel as shared. It cannot do so for the channel of an owner who has an integration.
@@ -25,9 +25,9 @@ func (x *index) namesKnownOwner(r *route) bool {
 
 // Unshared returns the sorted IDs of the mappings that lead to an owner's integration from a channel such as
 // supplier:dashboard:all, which seems to be shared but is not declared so. That integration receives nothing from them.
-func (r *Registry) Unshared() (ids []string) {
-	for _, m := range r.mappingsOfUnknownOwners() {
-		if slices.ContainsFunc(m.Targets, func(t event.Target) bool { return r.foreignTarget(m.Pattern, t) != "" }) {
+func (o *Owners) Unshared() (ids []string) {
+	for _, m := range o.mappingsOfUnknownOwners() {
+		if slices.ContainsFunc(m.Targets, func(t event.Target) bool { return o.foreignTarget(m.Pattern, t) != "" }) {
 			ids = append(ids, m.ID)
 		}
 	}
@@ -36,11 +36,11 @@ func (r *Registry) Unshared() (ids []string) {
 }
 
 // mappingsOfUnknownOwners returns the mappings whose patterns have an ID that owns no integration. They must not be modified.
-func (r *Registry) mappingsOfUnknownOwners() (all []*event.Mapping) {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	for _, route := range r.index.mappings {
-		if len(literalOwnerSegments(route.segments())) > 0 && !r.index.namesKnownOwner(route) {
+func (o *Owners) mappingsOfUnknownOwners() (all []*event.Mapping) {
+	o.r.mu.RLock()
+	defer o.r.mu.RUnlock()
+	for _, route := range o.r.index.mappings {
+		if len(literalOwnerSegments(route.segments())) > 0 && !o.r.index.namesKnownOwner(route) {
 			all = append(all, &route.mapping)
 		}
 	}

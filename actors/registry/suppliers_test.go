@@ -31,10 +31,10 @@ func TestSuppliersFollowChanges(t *testing.T) {
 	rosa := &registry.Contact{V: event.Version, Owner: event.OwnerOfTenant("supplierId=1"), Name: "Rosa Müller"}
 	check(store("album", "coupleId=c9"))
 	check(store("crm", "supplierId=1,team=north"), `supplierId=1 "" 1`)
-	check(n.PutContact(t.Context(), rosa), `supplierId=1 "rosa muller" 2`)
+	check(n.Contacts.Put(t.Context(), rosa), `supplierId=1 "rosa muller" 2`)
 	check(store("crm", "venueId=2"), `supplierId=1 "rosa muller" 1`, `venueId=2 "" 1`)
 	check(store("album", "supplierId=1"), `supplierId=1 "rosa muller" 2`, `venueId=2 "" 1`)
-	check(n.DeleteContact(t.Context(), registry.ContactID(rosa.Owner)), `supplierId=1 "" 1`, `venueId=2 "" 1`)
+	check(n.Contacts.Delete(t.Context(), registry.ContactID(rosa.Owner)), `supplierId=1 "" 1`, `venueId=2 "" 1`)
 	check(n.Delete(t.Context(), "album"), `venueId=2 "" 1`)
 	check(n.Delete(t.Context(), "crm"))
 }

@@ -37,7 +37,7 @@ func (r *Registry) updateIndex(bucket string, c journal.Change, apply func() boo
 	changed := err == nil && apply()
 	r.fingerprint.replace(digest, r.digest(key))
 	if changed && digest != 0 && bucket == configBucket {
-		r.noteReplaced(c.Key)
+		r.Basis.noteReplaced(c.Key)
 	}
 	r.index.book(r.index.integrations[id].charge(), 1)
 	r.index.setCharge(key, charge)
@@ -129,7 +129,7 @@ func (r *Registry) decodeChange(bucket string, c journal.Change) (apply func() b
 			s.digest = digestOf(c.Key, c.Data)
 			s.revision, err = c.Revision, decodeRecord(c.Data, s, &s.V)
 		}
-		return func() bool { return r.setStored(agency, *s) }, "", err
+		return func() bool { return r.Settings.set(agency, *s) }, "", err
 	}
 	id, ok := strings.CutPrefix(c.Key, integrationPrefix)
 	switch {

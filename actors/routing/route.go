@@ -44,7 +44,7 @@ func (r *Router) Address(match registry.Match, ev *event.Event, now time.Time) (
 	if d.Agency == "" && r.AgencyOf != nil {
 		d.Agency = r.agencyOfEvent(ev, d)
 	}
-	r.Registry.SetBasis(d, match)
+	r.Registry.Basis.Set(d, match)
 	if reason := r.PassOver(match, ev); reason != "" {
 		return d, reason, nil
 	}

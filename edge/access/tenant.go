@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Quota stores the records that count toward an owner's limits, in the keyring's bucket. *registry.Registry
+// Quota stores the records that count toward an owner's limits, in the keyring's bucket. *registry.Quota
 // implements it.
 type Quota interface {
 	// CreateCharged fails with an [*event.OwnerLimitError] if the tenant has no room for the record.

@@ -32,7 +32,7 @@ func smallestKeyring(t *testing.T) (*access.Keyring, func(name string) *journal.
 	quota, err := registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: bucket("config"), Secrets: bucket("secrets")}, Sealer: sealer})
 	must(t, err)
 	t.Cleanup(quota.Close)
-	keys, err := access.Open(t.Context(), access.Config{Bucket: bucket("config"), Quota: quota})
+	keys, err := access.Open(t.Context(), access.Config{Bucket: bucket("config"), Quota: quota.Quota})
 	must(t, err)
 	t.Cleanup(keys.Close)
 	return keys, bucket

@@ -72,7 +72,7 @@ func (a *API) getAgency(_ context.Context, in *agencyInput) (*body[Agency], erro
 func (a *API) listAgencies(_ context.Context, in *pageInput) (*body[page[Agency]], error) {
 	out := page[Agency]{Items: []Agency{}}
 	if a.registry != nil {
-		for _, id := range a.registry.Agencies() {
+		for _, id := range a.registry.Agencies.IDs() {
 			out.Items = append(out.Items, Agency{id, a.stored(id).Settings})
 		}
 	}

@@ -25,7 +25,7 @@ import (
 func (a *API) empower(c *access.Caller) *access.Caller { return c.AsAgency(a.hasAgency) }
 
 func (a *API) hasAgency(id string) bool {
-	return id != "" && a.registry != nil && a.registry.Stored(id) != nil
+	return id != "" && a.registry != nil && a.registry.Settings.Stored(id) != nil
 }
 
 // requirePlanner is like requireAllOwners, but accepts an agency. The handler must then use only [API.weddings] and the weddings

@@ -129,7 +129,7 @@ func (a *API) eraseAgency(ctx context.Context, in *eraseAgencyInput) (_ *body[ag
 	if err := a.eraseResponses(ctx, subjects{event.AgencySubject(in.ID)}); err != nil {
 		return nil, err
 	}
-	return &body[agencyData]{out}, a.registry.DeleteAgency(ctx, in.ID)
+	return &body[agencyData]{out}, a.registry.Agencies.Delete(ctx, in.ID)
 }
 
 // revokeAgencyKeys writes no audit record for each key, because those would name the agency's people again.

@@ -51,7 +51,7 @@ func TestErasureAndExportCoverContacts(t *testing.T) {
 			t.Errorf("%s %s: erased %+v, and left %s", c.path, c.person, got, exported())
 		}
 	}
-	stored, err := json.Marshal([]any{d.registry.Contacts(), d.registry.Integrations(), d.registry.Mappings()})
+	stored, err := json.Marshal([]any{d.registry.Contacts.All(), d.registry.Integrations(), d.registry.Mappings()})
 	must(t, err)
 	for word := range strings.FieldsSeq("Jörg blasmusik 6641234567 Eva eva@ 1112233 Ida paar couple:") {
 		if strings.Contains(string(stored), word) {

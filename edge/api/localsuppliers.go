@@ -73,7 +73,7 @@ func (a *API) nameAndRole(owner facts.Owner) (name, role string) {
 	if a.registry == nil {
 		return "", ""
 	}
-	c := cmp.Or(a.registry.Contact(registry.ContactID(owner)), &registry.Contact{})
+	c := cmp.Or(a.registry.Contacts.Get(registry.ContactID(owner)), &registry.Contact{})
 	return c.Name, c.Role
 }
 

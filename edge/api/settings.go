@@ -75,20 +75,20 @@ func (a *API) stored(agency string) *registry.Stored {
 	if a.registry == nil {
 		return &registry.Stored{}
 	}
-	return cmp.Or(a.registry.Stored(agency), a.registry.Stored(""))
+	return cmp.Or(a.registry.Settings.Stored(agency), a.registry.Settings.Stored(""))
 }
 
 func (a *API) changeStored(ctx context.Context, agency string, edit func(*registry.Stored) error) error {
 	if a.registry == nil {
 		return problem.New(problem.NotFound, "this node stores no settings")
 	}
-	return a.registry.Change(ctx, agency, edit)
+	return a.registry.Settings.Change(ctx, agency, edit)
 }
 
 // SettingsOf returns the settings that are in effect for an agency, or for the installation. It checks no permissions.
 func (a *API) SettingsOf(agency string) (s registry.Settings) {
 	if a.registry != nil {
-		s = *a.registry.SettingsOf(agency)
+		s = *a.registry.Settings.Of(agency)
 	}
 	own := registry.Settings{}
 	if a.hasAgency(agency) {
@@ -109,7 +109,7 @@ func (a *API) inSettings(in *event.Integration) bool {
 	if in.Account != "" || contract.ReachOf(in.Category).Setting != "to" || a.registry == nil {
 		return false
 	}
-	return slices.ContainsFunc(append(a.registry.Agencies(), ""), func(agency string) bool {
+	return slices.ContainsFunc(append(a.registry.Agencies.IDs(), ""), func(agency string) bool {
 		return slices.Contains(a.SettingsOf(agency).Accounts, in.ID)
 	})
 }
@@ -124,7 +124,7 @@ func (a *API) locked(c caller, agency string) []string {
 	case agency != "":
 		return []string{"url"}
 	case a.registry != nil:
-		return a.registry.Fixed()
+		return a.registry.Settings.Fixed()
 	}
 	return nil
 }

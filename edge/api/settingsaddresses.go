@@ -52,7 +52,7 @@ func (a *API) searchedAgencies(who subjects) []string {
 	if who[0].Limited() || a.registry == nil {
 		return []string{who[0].Agency}
 	}
-	return append([]string{""}, a.registry.Agencies()...)
+	return append([]string{""}, a.registry.Agencies.IDs()...)
 }
 
 // eraseAddresses removes a person's addresses from the stored settings. Those in the node's configuration remain.

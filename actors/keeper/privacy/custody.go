@@ -33,7 +33,7 @@ func (c Custody) HasEvent(ev *event.Event) bool {
 	}
 	var vars map[string]string
 	if len(event.CoupleSegments(ev.Channel)) > 1 { // the channel's name alone does not show its wedding
-		_, vars = c.s.Registry.OwnerOf(ev.Channel)
+		_, vars = c.s.Registry.Owners.Of(ev.Channel)
 	}
 	weddingID, author := ev.Wedding(vars), event.AgencyOf(ev.Author)
 	if names := ev.WeddingNames(vars); len(names) > 0 && names[0].IsNumber() { // the bare number may be another wedding's

@@ -124,7 +124,7 @@ func (s *Service) contactsWith(custody Custody, addresses []string) map[*registr
 		passed[in.ID] = true
 	}
 	all := map[*registry.Contact][]string{}
-	for _, c := range s.Registry.Contacts() {
+	for _, c := range s.Registry.Contacts.All() {
 		if !custody.HasOwner(c.Owner) || !slices.ContainsFunc(c.Links, func(link registry.ContactLink) bool { return passed[link.Integration] }) {
 			continue
 		}

@@ -67,7 +67,8 @@ type Config struct {
 	Wedding func(id string) *wedding.Entry
 	// FindWeddings searches the index of weddings. Optional.
 	FindWeddings func(context.Context, wedding.Query) ([]*wedding.Entry, error)
-	Setup        Setup // optional; it needs FindWeddings
+	// Setup is checked for missing settings and owners. Optional; it needs FindWeddings.
+	Setup *registry.Registry
 	// Ignored returns the events that an upgrade has stopped from changing weddings. began is zero until their incident is recorded. Optional.
 	Ignored func(ctx context.Context, began time.Time) alerts.IgnoredEvents
 	// Troubles returns why components are unhealthy, by node and component.

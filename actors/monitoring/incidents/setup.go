@@ -6,20 +6,10 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
-
-// Setup says whom messages reach, and which systems lack an owner. [*registry.Registry] implements it.
-type Setup interface {
-	Settings() *registry.Settings
-	ReachesPerson(owner map[string]string) bool
-	ReachesPlanner(agency string) bool
-	Unshared() (mappings []string)
-	Ownerless() (integrations []string)
-}
 
 // addMissingSettings adds the settings without which suppliers cannot answer their messages, or no planner gets the answers.
 // It also adds the mappings that lack shared, and the systems that lack an owner.
@@ -27,12 +17,12 @@ func (x *Finder) addMissingSettings(ctx context.Context, f *alerts.Facts) {
 	if x.cfg.Setup == nil {
 		return
 	}
-	f.Unshared = x.cfg.Setup.Unshared()
-	f.Missing.Owners = x.cfg.Setup.Ownerless()
+	f.Unshared = x.cfg.Setup.Owners.Unshared()
+	f.Missing.Owners = x.cfg.Setup.Owners.Ownerless()
 	for _, agency := range x.messagingAgencies(ctx, f) {
-		f.Missing.URL = x.cfg.Setup.Settings().URL == ""
+		f.Missing.URL = x.cfg.Setup.Settings.Installation().URL == ""
 		switch {
-		case x.cfg.Setup.ReachesPlanner(agency):
+		case x.cfg.Setup.Planners.Reachable(agency):
 		case agency == "":
 			f.Missing.Planner = true
 		default:

@@ -61,7 +61,7 @@ func (s *Service) buildCall(conn contract.Connection, d *event.Delivery, now tim
 	}
 	call, err := conn.Call(d, now)
 	if err == nil && call.Mail != nil && call.Mail.ReplyTo == "" {
-		call.Mail.ReplyTo = s.Registry.SettingsOf(d.Agency).ReplyTo
+		call.Mail.ReplyTo = s.Registry.Settings.Of(d.Agency).ReplyTo
 	}
 	return call, err
 }

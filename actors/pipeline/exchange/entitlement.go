@@ -23,7 +23,7 @@ func (s *Service) Entitled(entry *registry.Entry, d *event.Delivery) bool {
 	case origin.IsNotice(d) && keeper.IsPersonal(d.Category): // it needs no mapping, and the composer checks the participant
 		return true
 	}
-	return s.Registry.SameBasis(d, entry)
+	return s.Registry.Basis.Same(d, entry)
 }
 
 // Recheck applies the current mappings, owners and agencies to a pending delivery. It returns a copy with its new basis, or
@@ -38,12 +38,12 @@ func (s *Service) Recheck(ctx context.Context, d *event.Delivery) (*event.Delive
 		return own, nil, nil
 	}
 	// A refusal is final, so it must rest on neither an outdated view nor half of a change.
-	if err := errors.Join(s.Registry.CatchUp(ctx, d), s.Weddings.AwaitAssignments(ctx)); err != nil {
+	if err := errors.Join(s.Registry.Basis.CatchUp(ctx, d), s.Weddings.AwaitAssignments(ctx)); err != nil {
 		return nil, nil, err
 	}
 	refusal := s.admit(own, ev)
 	if refusal != nil && refusal.Reason == routing.ReasonNoMapping {
-		if err := s.Registry.AwaitReplacement(ctx, d); err != nil {
+		if err := s.Registry.Basis.AwaitReplacement(ctx, d); err != nil {
 			return nil, nil, err
 		}
 		refusal = s.admit(own, ev)
@@ -89,7 +89,7 @@ func (s *Service) admit(d *event.Delivery, ev *event.Event) *origin.RefusalError
 	}
 	match, err := s.matchOf(entry, d, ev)
 	if err == nil {
-		s.Registry.SetBasis(d, match)
+		s.Registry.Basis.Set(d, match)
 	}
 	// No mapping matches another owner's event, but the owner is the better reason.
 	otherOwner := err != nil && s.Registry.NotFor(ev, &entry.Integration, d.Vars) != ""

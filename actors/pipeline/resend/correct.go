@@ -84,7 +84,7 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 	if err != nil {
 		return false, nil //nolint:nilerr // it is a refusal
 	}
-	s.Registry.SetBasis(d, match)
+	s.Registry.Basis.Set(d, match)
 	if vars == nil {
 		d.Vars = match.Vars
 		keeper.Forward(keeper.Routed{Match: match, Delivery: d}, ev, s.Weddings.Statement(ev))

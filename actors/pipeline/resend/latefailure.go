@@ -224,7 +224,7 @@ func (s *Service) failedDelivery(f *failure, match registry.Match, ev *event.Eve
 	d := routing.NewDelivery(ev, &f.entry.Integration, match.Vars, s.Now().UTC())
 	d.ID, d.Recipient, d.Replay = f.ref.DeliveryID, match.Recipient, f.ref.Replay+1
 	if match.Entry != nil { // otherwise it is refused, and only its failure is recorded
-		s.Registry.SetBasis(d, match)
+		s.Registry.Basis.Set(d, match)
 	}
 	d.Quiet, d.Critical = match.Quiet(ev.Type), match.Critical(ev.Type)
 	d.Urgent = d.Critical || s.Weddings.Imminent(d)

@@ -151,7 +151,7 @@ func (s *Service) Deliver(ctx context.Context, id string, ev *event.Event) (*eve
 	}
 	d := routing.NewDelivery(ev, &entry.Integration, origin.UnmappedVars(), s.Now().UTC())
 	d.Urgent = s.Weddings.Imminent(d)
-	s.Registry.SetBasis(d, registry.Match{Entry: entry})
+	s.Registry.Basis.Set(d, registry.Match{Entry: entry})
 	var err error
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, ev); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)

@@ -40,7 +40,7 @@ func (rt *Router) entryOf(ev *event.Event) *wedding.Entry {
 	if name := event.ParseWeddingName(ev.WeddingID); name.ID != "" && !name.IsNumber() { // saves parsing the payload
 		return rt.Weddings.Index.Lookup(ev.WeddingID)
 	}
-	_, vars := rt.Registry.OwnerOf(ev.Channel)
+	_, vars := rt.Registry.Owners.Of(ev.Channel)
 	if names := ev.WeddingNames(vars); len(names) > 0 {
 		return rt.Weddings.Index.Lookup(names[0].String())
 	}

@@ -32,7 +32,9 @@ type Router struct {
 }
 
 // NeedsAgency reports whether an event's matches depend on its wedding's agency. If so, call AwaitAgencies before Route.
-func (rt *Router) NeedsAgency(ev *event.Event) bool { return rt.Registry.DependsOnAssignment(ev) }
+func (rt *Router) NeedsAgency(ev *event.Event) bool {
+	return rt.Registry.Agencies.DependsOnAssignment(ev)
+}
 
 // AwaitAgencies waits until this node knows the current agency of every wedding.
 func (rt *Router) AwaitAgencies(ctx context.Context) error { return rt.Weddings.AwaitAssignments(ctx) }

@@ -106,10 +106,10 @@ func (s *Service) RemoveIf(ctx context.Context, by Editor, id string, check func
 }
 
 func (s *Service) updateStored(ctx context.Context, by Editor, id string, change func(*transaction) error) error {
-	if err := s.registry.ReconcileContact(ctx, id); err != nil { // ErrNotFound must mean that the addresses are gone too
+	if err := s.registry.Contacts.Reconcile(ctx, id); err != nil { // ErrNotFound must mean that the addresses are gone too
 		return err
 	}
-	record := s.registry.Contact(id)
+	record := s.registry.Contacts.Get(id)
 	if record == nil {
 		return ErrNotFound
 	}

@@ -67,7 +67,7 @@ func (c *Contact) First(kind event.AddressKind) string {
 
 // Get returns the contact with the given ID, if it exists and the editor may see it.
 func (s *Service) Get(by Editor, id string) (Contact, bool) {
-	record := s.registry.Contact(id)
+	record := s.registry.Contacts.Get(id)
 	if record == nil || !by.manages(record.Owner, record.ChargedTo) {
 		return Contact{}, false
 	}
@@ -85,7 +85,7 @@ func (s *Service) NameOf(owner map[string]string) string {
 	if len(owner) == 0 {
 		return ""
 	}
-	if record := s.registry.Contact(registry.ContactID(owner)); record != nil {
+	if record := s.registry.Contacts.Get(registry.ContactID(owner)); record != nil {
 		return record.Name
 	}
 	return ""
@@ -93,7 +93,7 @@ func (s *Service) NameOf(owner map[string]string) string {
 
 // EverStored reports whether an owner has a contact, or had one that was deleted.
 func (s *Service) EverStored(owner map[string]string) bool {
-	return s.registry.ContactEverStored(registry.ContactID(owner))
+	return s.registry.Contacts.EverStored(registry.ContactID(owner))
 }
 
 // Query selects contacts. Empty fields match everything.
@@ -120,7 +120,7 @@ func (s *Service) List(by Editor, q Query) []Contact {
 	if expected <= 0 || len(words) > 0 {
 		expected = math.MaxInt
 	}
-	for record := range s.registry.ContactsAfter(q.After, expected, wanted) {
+	for record := range s.registry.Contacts.After(q.After, expected, wanted) {
 		if !mayMatch(record) {
 			continue
 		}
@@ -189,7 +189,7 @@ func (s *Service) suppressionReason(integration string) string {
 
 // OfIntegration returns the ID of the contact that an integration belongs to, or "".
 func (s *Service) OfIntegration(in *event.Integration) string {
-	if id := registry.ContactID(in.Owner); linkOf(s.registry.Contact(id), in.ID).Own {
+	if id := registry.ContactID(in.Owner); linkOf(s.registry.Contacts.Get(id), in.ID).Own {
 		return id
 	}
 	return ""
@@ -197,7 +197,7 @@ func (s *Service) OfIntegration(in *event.Integration) string {
 
 // Verified reports whether an integration is an address that its owner has verified.
 func (s *Service) Verified(in *event.Integration) bool {
-	return linkOf(s.registry.Contact(registry.ContactID(in.Owner)), in.ID).Verified
+	return linkOf(s.registry.Contacts.Get(registry.ContactID(in.Owner)), in.ID).Verified
 }
 
 // OfMapping returns the ID of the contact that a mapping belongs to, or "".
@@ -206,7 +206,7 @@ func (s *Service) OfMapping(m *event.Mapping) string {
 		return ""
 	}
 	if e, ok := s.registry.Lookup(m.Targets[0].Integration); ok {
-		if id := registry.ContactID(e.Integration.Owner); slices.Contains(linkOf(s.registry.Contact(id), e.Integration.ID).Mappings, m.ID) {
+		if id := registry.ContactID(e.Integration.Owner); slices.Contains(linkOf(s.registry.Contacts.Get(id), e.Integration.ID).Mappings, m.ID) {
 			return id
 		}
 	}

@@ -10,7 +10,7 @@
 // The others belong to an admin, and change only if the owner chooses preferences or the planner corrects an address.
 //
 // A change is prepared in a transaction, and stored with one compare-and-swap of the stored contact. That then states what
-// the integrations and mappings must become, until [registry.Registry.ReconcileContact] has made them so. If the node
+// the integrations and mappings must become, until [registry.Contacts.Reconcile] has made them so. If the node
 // fails before that, the next change or any other node completes it.
 //
 // The package starts no goroutines.

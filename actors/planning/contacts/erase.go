@@ -76,7 +76,7 @@ func (s *Service) candidates(who []*event.DataSubject, mentions func(address str
 	for _, in := range s.registry.IntegrationsWith(filter.Passes) {
 		owners[event.TenantOf(in.Owner)] = true
 	}
-	return collect.Filter(s.registry.Contacts(), func(record *registry.Contact) bool {
+	return collect.Filter(s.registry.Contacts.All(), func(record *registry.Contact) bool {
 		if owners[event.TenantOf(record.Owner)] || len(record.Pending.Integrations) > 0 {
 			return true
 		}

@@ -18,7 +18,7 @@ const unusedKeptFor = 30 * 24 * time.Hour
 func (u *Upkeep) Expire(ctx context.Context) (failed error) {
 	targeting := sync.OnceValue(u.mappingsByTarget)
 	isUnused := func(c *registry.Contact) bool { return c.ForWedding && !u.hasWedding(c) && !u.isShared(c, targeting()) }
-	for _, c := range u.Registry.Contacts() {
+	for _, c := range u.Registry.Contacts.All() {
 		if c.UnusedSince.IsZero() && !isUnused(c) {
 			continue
 		}

@@ -28,7 +28,7 @@ func (s *Service) Adopt(ctx context.Context, config *journal.Bucket) (adopted in
 		return 0, err
 	}
 	mappings := map[string][]event.Mapping{} // by their only target
-	for _, m := range s.registry.UnlinkedMappings() {
+	for _, m := range s.registry.Contacts.UnlinkedMappings() {
 		if strings.HasPrefix(m.ID, mappingIDs) {
 			mappings[m.Targets[0].Integration] = append(mappings[m.Targets[0].Integration], m)
 		}
@@ -48,7 +48,7 @@ func (s *Service) Adopt(ctx context.Context, config *journal.Bucket) (adopted in
 				return 0, err
 			}
 		}
-		owner, was := e.Integration.Owner, s.registry.Contact(registry.ContactID(e.Integration.Owner))
+		owner, was := e.Integration.Owner, s.registry.Contacts.Get(registry.ContactID(e.Integration.Owner))
 		failed = errors.Join(failed, s.update(ctx, Editor{}, owner, func(tx *transaction) error {
 			for i := range tx.known { // all at once, so that they keep their order
 				tx.adopt(&tx.known[i], mappings[tx.known[i].ID], first)
@@ -60,7 +60,7 @@ func (s *Service) Adopt(ctx context.Context, config *journal.Bucket) (adopted in
 			}
 			return nil
 		}))
-		if s.registry.Contact(registry.ContactID(owner)) != was {
+		if s.registry.Contacts.Get(registry.ContactID(owner)) != was {
 			adopted++
 		}
 		if ctx.Err() != nil {

@@ -71,8 +71,8 @@ func (s *Service) mappingsOf(record *registry.Contact, integration string) (all 
 // Reconcile completes the stored changes of all contacts. Call it before searching the integrations or mappings for
 // something that must not be missed.
 func (s *Service) Reconcile(ctx context.Context) error {
-	for id := range s.registry.PendingContacts() {
-		if err := s.registry.ReconcileContact(ctx, id); err != nil {
+	for id := range s.registry.Contacts.Pending() {
+		if err := s.registry.Contacts.Reconcile(ctx, id); err != nil {
 			return err
 		}
 	}

@@ -40,7 +40,7 @@ func (s *Service) sieve(words []string, sought string) (mayMatch func(*registry.
 		return func(*registry.Contact) bool { return true }
 	}
 	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
-	addressed := s.registry.OwnersMentioning(longest, sought)
+	addressed := s.registry.Owners.Mentioning(longest, sought)
 	return func(record *registry.Contact) bool {
 		owner := event.TenantOf(record.Owner)
 		return addressed[owner] || !record.Pending.IsZero() || strings.Contains(facts.Fold(record.Name+" "+record.Role+" "+owner), longest)

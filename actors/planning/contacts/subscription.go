@@ -66,7 +66,7 @@ type Subscription struct {
 
 // Subscriptions returns the addresses of an owner and of its parts, such as its teams, that the editor may see.
 func (s *Service) Subscriptions(by Editor, owner map[string]string) (all []Subscription) {
-	record := cmp.Or(s.registry.Contact(registry.ContactID(owner)), &registry.Contact{})
+	record := cmp.Or(s.registry.Contacts.Get(registry.ContactID(owner)), &registry.Contact{})
 	for _, in := range s.registry.OwnedBy(owner) {
 		if !isAddress(&in) || !by.manages(in.Owner, in.ChargedTo) {
 			continue

@@ -53,7 +53,7 @@ func (s *Service) checkSameName(ctx context.Context, w *wedding.Wedding, p *team
 	if !isName(p.Name, p) || w.ParticipantOf(p.Owner) != nil {
 		return nil
 	}
-	contact := s.registry.Contact(registry.ContactID(p.Owner))
+	contact := s.registry.Contacts.Get(registry.ContactID(p.Owner))
 	if hasName(namesOf(p, contact, nil), p) || len(s.weddings.Directory().Methods(w, p)) == 0 {
 		return nil
 	}

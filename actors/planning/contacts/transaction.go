@@ -45,7 +45,7 @@ func (s *Service) update(ctx context.Context, by Editor, owner map[string]string
 
 func (s *Service) tryUpdate(ctx context.Context, by Editor, owner map[string]string, change func(*transaction) error) error {
 	id := registry.ContactID(owner)
-	if err := s.registry.ReconcileContact(ctx, id); err != nil {
+	if err := s.registry.Contacts.Reconcile(ctx, id); err != nil {
 		return err
 	}
 	tx := s.load(by, owner)
@@ -53,7 +53,7 @@ func (s *Service) tryUpdate(ctx context.Context, by Editor, owner map[string]str
 		return registry.ErrConflict
 	}
 	err := change(tx)
-	if s.registry.Contact(id) != tx.before { // change may have seen a part of the other request's writes
+	if s.registry.Contacts.Get(id) != tx.before { // change may have seen a part of the other request's writes
 		return registry.ErrConflict
 	}
 	if err != nil {
@@ -64,7 +64,7 @@ func (s *Service) tryUpdate(ctx context.Context, by Editor, owner map[string]str
 
 // load starts a transaction. It adopts what a node of an earlier release has left.
 func (s *Service) load(by Editor, owner map[string]string) *transaction {
-	tx := &transaction{Service: s, by: by, before: s.registry.Contact(registry.ContactID(owner)), admit: func() error { return nil }}
+	tx := &transaction{Service: s, by: by, before: s.registry.Contacts.Get(registry.ContactID(owner)), admit: func() error { return nil }}
 	tx.after = cmp.Or(tx.before, &registry.Contact{V: event.Version, Owner: owner, ChargedTo: cmp.Or(by.tenant(), event.TenantOf(owner))}).Clone()
 	tx.known = s.integrationsOf(tx.after)
 	for i := range tx.known {
@@ -89,7 +89,7 @@ func (tx *transaction) commit(ctx context.Context) error {
 	if reflect.DeepEqual(record, tx.before) {
 		return tx.admit()
 	}
-	err := tx.registry.CommitContact(ctx, record, tx.admit)
+	err := tx.registry.Contacts.Commit(ctx, record, tx.admit)
 	if !errors.Is(err, registry.ErrConflict) {
 		for _, entry := range tx.audits {
 			tx.by.audit(entry, err)

@@ -22,14 +22,14 @@ const repairEvery = time.Second
 
 // Repair reconciles each contact that has been pending since the previous look, until ctx is done.
 func (u *Upkeep) Repair(ctx context.Context) {
-	previous := u.Registry.PendingContacts()
+	previous := u.Registry.Contacts.Pending()
 	for {
-		pending := u.Registry.PendingContacts()
+		pending := u.Registry.Contacts.Pending()
 		for id, revision := range pending {
 			if previous[id] != revision {
 				continue // its request is probably still running
 			}
-			if err := u.Registry.ReconcileContact(ctx, id); err != nil && ctx.Err() == nil {
+			if err := u.Registry.Contacts.Reconcile(ctx, id); err != nil && ctx.Err() == nil {
 				u.Log.Warn().Err(err).Str("contact", id).Msg("cannot complete an interrupted change of a contact; retrying")
 			}
 		}

@@ -82,7 +82,7 @@ func (g *Gate) Check(ctx context.Context, copies, batch []*event.Event, refusabl
 func (g *Gate) checkChannels(copies []*event.Event) error {
 	for _, ev := range copies {
 		ids := event.CoupleSegments(ev.Channel)
-		if len(ids) > 1 && !g.Weddings.Registry.IsShared(ev.Channel) {
+		if len(ids) > 1 && !g.Weddings.Registry.Owners.IsShared(ev.Channel) {
 			return &event.RefusalError{Reason: fmt.Sprintf(
 				"the ID in %s may be %s or %s; add the %[4]sId to the payload, or capture it as {%[4]sId} in a mapping",
 				ev.Channel, ids[0], ids[1], event.KindOfChannel(ev.Channel))}

@@ -164,7 +164,7 @@ func warningFor(w *wedding.Wedding, st *facts.Statement) string {
 
 // hasContact reports whether a supplier is known. The event that books them may be in the same batch as a list that names them.
 func (g *Gate) hasContact(id string) bool {
-	return g.Weddings.Registry.Contact(registry.ContactID(facts.Owner{facts.SupplierVar: id})) != nil
+	return g.Weddings.Registry.Contacts.Get(registry.ContactID(facts.Owner{facts.SupplierVar: id})) != nil
 }
 
 func inWords(names []string) string { return strings.Join(collect.Map(names, facts.InWords), ", ") }

@@ -20,7 +20,7 @@ const (
 // Unheard returns why the replies to the mails of an agency, or of the installation, may not arrive. It returns nil if they
 // do, or if no mail account is set up.
 func (s *Service) Unheard(ctx context.Context, agency string) *readiness.Unheard {
-	settings := s.Registry.SettingsOf(agency)
+	settings := s.Registry.Settings.Of(agency)
 	for _, id := range settings.Accounts {
 		entry, ok := s.Registry.Lookup(id)
 		if !ok || entry.MailAccount() == "" || entry.Integration.Disabled {

@@ -87,13 +87,13 @@ func nextPreflight(s readiness.PreflightSchedule, now time.Time) time.Time {
 }
 
 // agencies returns all agencies, after "" for the installation itself.
-func (d *Daily) agencies() []string { return append([]string{""}, d.Registry.Agencies()...) }
+func (d *Daily) agencies() []string { return append([]string{""}, d.Registry.Agencies.IDs()...) }
 
 func (d *Daily) scheduleOf(agency string) readiness.PreflightSchedule {
 	schedule := d.Schedule
-	if own := d.Registry.Stored(agency); agency != "" && own != nil && own.Settings.PreflightAt+own.Settings.TimeZone != "" {
+	if own := d.Registry.Settings.Stored(agency); agency != "" && own != nil && own.Settings.PreflightAt+own.Settings.TimeZone != "" {
 		schedule.At = cmp.Or(own.Settings.PreflightAt, schedule.At)
-		schedule.TimeZone = cmp.Or(d.Registry.SettingsOf(agency).TimeZone, schedule.TimeZone)
+		schedule.TimeZone = cmp.Or(d.Registry.Settings.Of(agency).TimeZone, schedule.TimeZone)
 	}
 	return schedule
 }

@@ -45,7 +45,7 @@ func TestAnAgencysPreflightUsesTheZoneThatItInherits(t *testing.T) {
 	var now time.Time
 	s, channel := keepertest.ServiceWithOneWedding(t, &now, "rose"), event.PlannerChannelOf("rose")+"preflight"
 	set := func(agency string, settings registry.Settings) error {
-		return s.Registry.Change(t.Context(), agency, func(stored *registry.Stored) error { stored.Settings = settings; return nil })
+		return s.Registry.Settings.Change(t.Context(), agency, func(stored *registry.Stored) error { stored.Settings = settings; return nil })
 	}
 	_, err1 := s.Registry.Put(t.Context(), event.Integration{ID: "office", Vendor: "slack", Settings: json.RawMessage(`{"channel":"#office"}`)})
 	_, err2 := s.Registry.PutMapping(t.Context(), event.Mapping{ID: "office", Pattern: channel, Targets: []event.Target{{Integration: "office"}}})

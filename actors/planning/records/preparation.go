@@ -139,7 +139,7 @@ func (p *preparation) viewer(w *wedding.Wedding) facts.Owner {
 	if owner := w.Peek(p.address()).Owner; owner != nil || p.isCalendar() {
 		return owner
 	}
-	owner, _ := p.Registry.OwnerOf(p.delivery.Channel)
+	owner, _ := p.Registry.Owners.Of(p.delivery.Channel)
 	return owner
 }
 

@@ -112,7 +112,7 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n messagin
 			return err
 		}
 	}
-	d.Registry.SetBasis(dl, m.match)
+	d.Registry.Basis.Set(dl, m.match)
 	if m.matched != nil && (dl.Quiet != nil || !m.toPerson()) {
 		origin.NoteRoute(dl, m.matched)
 	}

@@ -46,7 +46,7 @@ type verifiedSet struct {
 func (d *Dispatcher) memberOf(e *wedding.Entry) uint64 {
 	texts := []string{e.ID, e.Agency, e.Private, e.Ways, e.ContactRoles, strings.Join(e.Owners, "\n")}
 	for _, channel := range e.Channels {
-		texts = append(texts, channel, d.Registry.WeddingAgencyOn(channel))
+		texts = append(texts, channel, d.Registry.Agencies.OfWeddingOn(channel))
 	}
 	return shorthash.Number(texts...)
 }

@@ -130,7 +130,7 @@ func (c *Client) follow(ctx context.Context, except string, cmd *keeper.Readdres
 
 // OwnerOf returns the supplier whose channel this is, or nil.
 func (c *Client) OwnerOf(channel string) facts.Owner {
-	owner, _ := c.s.Registry.OwnerOf(channel)
+	owner, _ := c.s.Registry.Owners.Of(channel)
 	return owner
 }
 

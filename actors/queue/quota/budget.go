@@ -121,7 +121,7 @@ func budgetKey(tenant string) string { return budgetPrefix + shorthash.Of(tenant
 
 // limitOf returns a tenant's budget.
 func (a *Accounts) limitOf(tenant string) int {
-	return cmp.Or(a.Registry.SettingsOf(a.Registry.AgencyOfTenant(tenant)).MessagesPerDay, a.MessagesPerDay)
+	return cmp.Or(a.Registry.Settings.Of(a.Registry.Agencies.OfTenant(tenant)).MessagesPerDay, a.MessagesPerDay)
 }
 
 func (a *Accounts) budgetError(tenant, remedy string) *event.OwnerLimitError {

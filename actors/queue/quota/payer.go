@@ -9,7 +9,7 @@ import (
 
 // agencyOf returns the agency that causes a message through an integration, or "".
 func agencyOf(reg *registry.Registry, in *event.Integration, d *event.Delivery) string {
-	return cmp.Or(d.Agency, reg.AgencyOf(in), reg.AgencyOfTenant(in.ChargedTo))
+	return cmp.Or(d.Agency, reg.Agencies.Of(in), reg.Agencies.OfTenant(in.ChargedTo))
 }
 
 // PayerOf returns the tenant whose budget a delivery counts toward, or "" if there is none.
@@ -29,5 +29,5 @@ func PayerOf(reg *registry.Registry, in *event.Integration, d *event.Delivery) s
 
 // toAgencysPlanner reports whether a delivery goes to one of an agency's planners.
 func toAgencysPlanner(reg *registry.Registry, d *event.Delivery) bool {
-	return d.Agency != "" && d.Recipient != "" && reg.IsPlannersAddress(d.Agency, d.Recipient)
+	return d.Agency != "" && d.Recipient != "" && reg.Planners.HasAddress(d.Agency, d.Recipient)
 }

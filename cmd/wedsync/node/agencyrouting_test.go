@@ -55,7 +55,7 @@ func TestAnAgencysIntegrationsGetOnlyItsWeddings(t *testing.T) {
 	}
 	admin.call("POST /api/mappings", mapping, "*:updates:*")
 	admin.call("POST /api/mappings", mapping, "couple:updates:{coupleId}")
-	if _, vars := product.Registry.OwnerOf("couple:updates:smith"); vars != nil {
+	if _, vars := product.Registry.Owners.Of("couple:updates:smith"); vars != nil {
 		t.Errorf("rose's mapping has given another's channel the variables %v", vars)
 	}
 

@@ -78,7 +78,7 @@ func (n *Node) expectLeaders() {
 
 // adminURL returns the address of the admin page, for links in alerts.
 func (n *Node) adminURL() string {
-	return publicURL(n.Registry.Settings().URL, n.addr.String(), "/admin")
+	return publicURL(n.Registry.Settings.Installation().URL, n.addr.String(), "/admin")
 }
 
 // notifyDirectly sends an alert to its recipients without going through the log.

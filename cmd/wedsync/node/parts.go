@@ -162,11 +162,11 @@ func (n *Node) openAPIKeys(ctx context.Context) error {
 		return fmt.Errorf("api.key: %w", err)
 	}
 	n.apiKeys, err = access.Open(ctx, access.Config{
-		Bucket: n.buckets.config, Configured: []access.Configured{admin}, Quota: n.Registry, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
+		Bucket: n.buckets.config, Configured: []access.Configured{admin}, Quota: n.Registry.Quota, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
 		Now: n.cfg.Clock.Now, Jobs: n.jobs,
 	})
 	if err == nil {
-		n.Registry.FindPlanners(n.apiKeys.Planners)
+		n.Registry.Planners.Use(n.apiKeys.Planners)
 	}
 	return n.opened(err, func(context.Context) { n.apiKeys.Close() })
 }

@@ -49,7 +49,7 @@ func (c Config) plannerPhone() string {
 
 // checkPlanner warns of the planner's addresses to which no account can send.
 func (n *Node) checkPlanner() {
-	for _, to := range n.Registry.PlannerUnreachable() {
+	for _, to := range n.Registry.Planners.Unreachable() {
 		n.log.Warn().Str("address", to).
 			Msg("no account can send to the planner's address; connect an email, SMS or WhatsApp integration without an owner, and list it in portal.accounts")
 	}

@@ -241,7 +241,7 @@ func (r *trial) send(to int, request string) (status int, response string) {
 func (r *trial) state() string {
 	all := slices.Concat(r.contacts(), r.routes(), r.weddings(), r.listed("people"), r.listed("agencies"))
 	all = slices.DeleteFunc(all, func(part string) bool { return !strings.Contains(part, r.number) })
-	if len(r.nodes[0].Registry.PendingContacts()) > 0 {
+	if len(r.nodes[0].Registry.Contacts.Pending()) > 0 {
 		all = append(all, "a contact is pending")
 	}
 	slices.Sort(all)

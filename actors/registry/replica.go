@@ -6,10 +6,37 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
+
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
+// replica is this node's copy of the two buckets. Its writes go to the log, and return once the copy has applied them.
+type replica struct {
+	config  Config
+	open    context.Context // done after Close
+	readers *journal.Readers
+
+	mu       sync.RWMutex // guards the fields below
+	index    *index
+	problems map[recordKey]Problem
+	applied  map[string]uint64 // the last revision received from each bucket's watch
+	changed  chan struct{}     // closed and replaced by the next change
+}
+
+func (r *replica) init(open context.Context, config Config) {
+	r.config, r.open = config, open
+	r.index = newIndex(&r.config)
+	r.problems = map[recordKey]Problem{}
+	r.applied = map[string]uint64{}
+	r.changed = make(chan struct{})
+	r.readers = journal.NewReaders(config.Nodes, "registry.applied", config.Logger, func(ctx context.Context, bucket string, revision uint64) error {
+		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
+	})
+}
+
 // put writes a record to the config bucket and waits until it takes effect. Revision 0 replaces any stored record.
-func (r *Registry) put(ctx context.Context, key string, data []byte, revision uint64) (uint64, error) {
+func (r *replica) put(ctx context.Context, key string, data []byte, revision uint64) (uint64, error) {
 	if r.open.Err() != nil {
 		return 0, fmt.Errorf("%s: %w", key, ErrClosed)
 	}
@@ -24,7 +51,7 @@ func (r *Registry) put(ctx context.Context, key string, data []byte, revision ui
 }
 
 // swap replaces the given revision of a record, or creates the record if that is 0, and waits until the change takes effect.
-func (r *Registry) swap(ctx context.Context, key recordKey, data []byte, revision uint64) (uint64, error) {
+func (r *replica) swap(ctx context.Context, key recordKey, data []byte, revision uint64) (uint64, error) {
 	revision, err := replace(ctx, r.bucket(key), key.key, data, revision)
 	if err != nil {
 		return 0, err
@@ -46,7 +73,7 @@ func replace(ctx context.Context, bucket Bucket, key string, data []byte, revisi
 }
 
 // retry calls write until it has no conflict. write returns the revision of the record that it has tried to replace.
-func (r *Registry) retry(ctx context.Context, key recordKey, write func() (was uint64, err error)) error {
+func (r *replica) retry(ctx context.Context, key recordKey, write func() (was uint64, err error)) error {
 	for {
 		if err := r.writable(key); err != nil {
 			return err
@@ -61,7 +88,7 @@ func (r *Registry) retry(ctx context.Context, key recordKey, write func() (was u
 	}
 }
 
-func (r *Registry) bucket(key recordKey) Bucket {
+func (r *replica) bucket(key recordKey) Bucket {
 	if key.bucket == secretsBucket {
 		return r.config.Store.Secrets
 	}
@@ -69,7 +96,7 @@ func (r *Registry) bucket(key recordKey) Bucket {
 }
 
 // awaitAllNodes waits until this node and all others have applied the given revision.
-func (r *Registry) awaitAllNodes(ctx context.Context, key recordKey, revision uint64) error {
+func (r *replica) awaitAllNodes(ctx context.Context, key recordKey, revision uint64) error {
 	if err := r.awaitRevision(ctx, key, revision); err != nil {
 		return err
 	}
@@ -79,17 +106,17 @@ func (r *Registry) awaitAllNodes(ctx context.Context, key recordKey, revision ui
 
 // remove deletes a record, even an unreadable one, and waits until the deletion takes effect. It returns
 // ErrNotFound if the record does not exist.
-func (r *Registry) remove(ctx context.Context, key recordKey) error {
+func (r *replica) remove(ctx context.Context, key recordKey) error {
 	return r.removeAt(ctx, key, 0)
 }
 
 // removeAt is like remove, but returns ErrConflict unless the record has the given revision. Revision 0 matches any.
-func (r *Registry) removeAt(ctx context.Context, key recordKey, revision uint64) error {
+func (r *replica) removeAt(ctx context.Context, key recordKey, revision uint64) error {
 	return r.removeFrom(ctx, r.bucket(key), key, revision)
 }
 
 // removeFrom is like removeAt, but writes through a view of the record's bucket.
-func (r *Registry) removeFrom(ctx context.Context, bucket Bucket, key recordKey, revision uint64) error {
+func (r *replica) removeFrom(ctx context.Context, bucket Bucket, key recordKey, revision uint64) error {
 	r.mu.RLock()
 	was, tenant := r.revision(key), r.index.tenantOf(key)
 	r.mu.RUnlock()
@@ -113,7 +140,7 @@ func (r *Registry) removeFrom(ctx context.Context, bucket Bucket, key recordKey,
 
 // awaitOtherNodes waits until the other nodes have caught up with this node's view of a bucket. An event that is
 // published after a mapping was stored must be routed by that mapping, whichever node owns its channel.
-func (r *Registry) awaitOtherNodes(ctx context.Context, bucket string) {
+func (r *replica) awaitOtherNodes(ctx context.Context, bucket string) {
 	r.mu.RLock()
 	revision := r.applied[bucket]
 	r.mu.RUnlock()
@@ -121,7 +148,7 @@ func (r *Registry) awaitOtherNodes(ctx context.Context, bucket string) {
 }
 
 // await waits until done returns true. It calls done with r.mu held, initially and after each change.
-func (r *Registry) await(ctx context.Context, done func() bool) error {
+func (r *replica) await(ctx context.Context, done func() bool) error {
 	for {
 		r.mu.RLock()
 		over, changed := done(), r.changed
@@ -140,7 +167,7 @@ func (r *Registry) await(ctx context.Context, done func() bool) error {
 }
 
 // awaitRevision waits until this node has applied the given revision.
-func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision uint64) error {
+func (r *replica) awaitRevision(ctx context.Context, key recordKey, revision uint64) error {
 	if err := r.await(ctx, func() bool { return r.applied[key.bucket] >= revision }); err != nil {
 		return notVisibleError(key.key, err)
 	}
@@ -148,7 +175,7 @@ func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision ui
 }
 
 // awaitConflictingWrite waits, after a conflict, until this node has applied the write that replaced revision was.
-func (r *Registry) awaitConflictingWrite(ctx context.Context, key recordKey, was uint64) error {
+func (r *replica) awaitConflictingWrite(ctx context.Context, key recordKey, was uint64) error {
 	if err := r.await(ctx, func() bool { return r.revision(key) != was }); err != nil {
 		return fmt.Errorf("%s: %w: waiting for the other write: %w", key.key, ErrConflict, err)
 	}
@@ -156,7 +183,7 @@ func (r *Registry) awaitConflictingWrite(ctx context.Context, key recordKey, was
 }
 
 // revision returns the last revision seen for key, or 0 if there is none. The caller must hold r.mu.
-func (r *Registry) revision(key recordKey) uint64 {
+func (r *replica) revision(key recordKey) uint64 {
 	if p, ok := r.problems[key]; ok {
 		return p.Revision
 	}
@@ -164,7 +191,7 @@ func (r *Registry) revision(key recordKey) uint64 {
 		return cmp.Or(r.index.mappings[id], &route{}).mapping.Revision
 	}
 	if name, agency, _ := strings.Cut(key.key, "."); name == settingsKey {
-		return cmp.Or(r.Stored(agency), &Stored{}).revision
+		return cmp.Or(r.index.stored(agency), &Stored{}).revision
 	}
 	if id, ok := strings.CutPrefix(key.key, contactPrefix); ok && r.index.contacts[id] != nil {
 		return r.index.contacts[id].Revision
@@ -177,7 +204,7 @@ func (r *Registry) revision(key recordKey) uint64 {
 }
 
 // isStored reports whether there is a record under the key, readable or not.
-func (r *Registry) isStored(key recordKey) bool {
+func (r *replica) isStored(key recordKey) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.revision(key) != 0
@@ -185,7 +212,7 @@ func (r *Registry) isStored(key recordKey) bool {
 
 // writable returns an error if the record under key is unreadable (see Problems). The index then holds an older
 // version, which must not overwrite the stored one.
-func (r *Registry) writable(key recordKey) error {
+func (r *replica) writable(key recordKey) error {
 	if r.open.Err() != nil {
 		return fmt.Errorf("%s: %w", key.key, ErrClosed)
 	}
