@@ -57,7 +57,7 @@ func arrivalOf(all []receipt, note string) int {
 
 func TestHigherClassesPassALongWorkQueue(t *testing.T) {
 	t.Parallel()
-	n := start(t, func(c *actors.Config) { c.Hold = 16 })
+	n := start(t, func(c *actors.Config) { c.Buffer = 16 })
 	s, resume := stalledStudio(t, n, 1e6)
 	for i := range 60 {
 		n.publishAs(priority.Bulk, studioLanes, fmt.Sprint("load", i), 0)

@@ -83,8 +83,8 @@ type Config struct {
 	CallsPerHost    int // concurrent calls to one host; see delivery.Gate
 	MailConnections int // the connections that Caller opens for one mail account; default 3
 
-	Hold           int                    // deliveries that an integration keeps in memory; default 256
-	HoldBytes      int                    // it may keep more while their total size is below this; default 2 MiB if Hold is not set, otherwise 0
+	Buffer         int                    // deliveries that an integration keeps in memory; default 256
+	BufferBytes    int                    // it may keep more while their total size is below this; default 2 MiB if Buffer is not set, otherwise 0
 	MaxHops        int                    // events caused by a longer chain of deliveries are skipped; default 8
 	Timeout        time.Duration          // timeout of an attempt, unless the integration sets one; default 30 s
 	ParkLimit      time.Duration          // how long a delivery may stay pending, unless the integration sets a limit; default 48 h
@@ -114,10 +114,10 @@ func (c Config) WithDefaults() Config {
 		c.Now = c.Clock.Now
 	}
 	c.MaxInFlight = cmp.Or(c.MaxInFlight, delivery.NodeCalls)
-	if c.Hold == 0 {
-		c.HoldBytes = cmp.Or(c.HoldBytes, 2<<20)
+	if c.Buffer == 0 {
+		c.BufferBytes = cmp.Or(c.BufferBytes, 2<<20)
 	}
-	c.Hold = cmp.Or(c.Hold, 256)
+	c.Buffer = cmp.Or(c.Buffer, 256)
 	c.MaxHops = cmp.Or(c.MaxHops, 8)
 	c.Timeout = cmp.Or(c.Timeout, 30*time.Second)
 	c.ParkLimit = cmp.Or(c.ParkLimit, 48*time.Hour)
@@ -138,8 +138,8 @@ func (c *Config) Validate() error {
 	if !placed || !connected {
 		return errors.New("actors: Node, Journal, Registry, Caller and Placement are required")
 	}
-	if c.MaxInFlight < 1 || c.Hold < 1 || c.MaxHops < 1 {
-		return fmt.Errorf("actors: MaxInFlight %d, Hold %d and MaxHops %d must be at least 1", c.MaxInFlight, c.Hold, c.MaxHops)
+	if c.MaxInFlight < 1 || c.Buffer < 1 || c.MaxHops < 1 {
+		return fmt.Errorf("actors: MaxInFlight %d, Buffer %d and MaxHops %d must be at least 1", c.MaxInFlight, c.Buffer, c.MaxHops)
 	}
 	if c.CallsPerHost < 0 || c.MailConnections < 0 {
 		return fmt.Errorf("actors: CallsPerHost %d and MailConnections %d must not be negative", c.CallsPerHost, c.MailConnections)

@@ -19,7 +19,7 @@ import (
 func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	t.Parallel()
 	const hold = 4
-	n, s := start(t, func(c *actors.Config) { c.Hold = hold }), newSink(t)
+	n, s := start(t, func(c *actors.Config) { c.Buffer = hold }), newSink(t)
 	n.connect("studio", s)
 	n.connect("press", s)
 	s.answers(func(r receipt) int {

@@ -21,7 +21,7 @@ import (
 func TestFullWorkQueueDrains(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
-	n, s := startSmall(t, 100_000, withoutShares, func(c *actors.Config) { c.Hold = 4 }), newSink(t)
+	n, s := startSmall(t, 100_000, withoutShares, func(c *actors.Config) { c.Buffer = 4 }), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusServiceUnavailable))
 	const lanes, each = 20, 20

@@ -133,7 +133,7 @@ func TestMirroringBeginsAndEndsWithItsMapping(t *testing.T) {
 	c.change("c1", "15:00")
 	_, token := c.mailed(1)
 	c.answer(token, answers.Answer{Via: "link"})
-	if types, _ := c.told("c1"); len(types) != 1 || c.record("c1", func(*wedding.Wedding) bool { return true }).Mirror != nil {
+	if types, _ := c.told("c1"); len(types) != 1 || c.record("c1", func(*wedding.Wedding) bool { return true }).Reported != nil {
 		t.Errorf("without a mapping, the planner's channel has %v, or the wedding has a mirror", types)
 	}
 	asking := c.connectProduct(t, "asking", event.ParticipantChanged)
@@ -149,7 +149,7 @@ func TestMirroringBeginsAndEndsWithItsMapping(t *testing.T) {
 
 	c.route("asking", "nothing:*", event.Target{})
 	c.advance(time.Minute)
-	c.record("c1", func(w *wedding.Wedding) bool { return w.Mirror == nil })
+	c.record("c1", func(w *wedding.Wedding) bool { return w.Reported == nil })
 }
 
 func TestErasedSupplierLeavesTheMirror(t *testing.T) {

@@ -82,7 +82,7 @@ func TestDirectKeepsTheOrder(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))
 			options := func(c *actors.Config) {
-				c.Hold = 4
+				c.Buffer = 4
 				c.Retry.Waits = slices.Repeat([]time.Duration{5 * time.Millisecond}, 1000) // enough retries that nothing is dead-lettered
 			}
 			n, s := start(t, options), newSink(t)

@@ -18,7 +18,7 @@ func TestParkingWithLostAckDeliversOnce(t *testing.T) {
 	c := newNodes(t)
 	c.owners("n1")
 	const hold = 4
-	n, other, s := c.join("n1", func(c *actors.Config) { c.Hold = hold }), c.join("n2"), newSink(t)
+	n, other, s := c.join("n1", func(c *actors.Config) { c.Buffer = hold }), c.join("n2"), newSink(t)
 	n.connect("studio", s)
 	n.awaitShards()
 	release := make(chan struct{})

@@ -135,7 +135,7 @@ func TestErasingOneColleagueKeepsTheOthersAnswerAndLink(t *testing.T) {
 	})
 	c.route("tom", "supplier:dashboard:{supplierId}", event.Target{})
 	w := c.storedWedding("c1", recordExists)
-	hers, his := w.TokenAt(floristPerson, floristMail), w.TokenAt(floristPerson, colleague)
+	hers, his := w.Signer().TokenAt(floristPerson, floristMail), w.Signer().TokenAt(floristPerson, colleague)
 	c.answer(his, answers.Answer{Comment: "I will step in", Via: "link", By: colleague})
 	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 

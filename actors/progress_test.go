@@ -58,7 +58,7 @@ func TestProgressWaitsUntilADeliveryHasEnded(t *testing.T) {
 func TestProgressSaysWhatADeliveryWaitsFor(t *testing.T) {
 	t.Parallel()
 	n, s := start(t, func(c *actors.Config) {
-		c.Hold = 2
+		c.Buffer = 2
 		c.Breaker = delivery.BreakerConfig{Threshold: 1, OpenFor: time.Hour, MaxOpenFor: time.Hour}
 	}), newSink(t)
 	n.connect("studio", s)

@@ -41,7 +41,7 @@ func TestQuietHoursHoldPendingDeliveries(t *testing.T) {
 	t.Parallel()
 	const count = 20
 	n, clock, sim := waitingByDay(t, count, func(in *event.Integration) { in.Limits.ParkLimit = event.Duration(time.Hour) },
-		func(cfg *actors.Config) { cfg.Hold = 2 }) // held deliveries must not crowd out the others
+		func(cfg *actors.Config) { cfg.Buffer = 2 }) // held deliveries must not crowd out the others
 	if got, want := told(t, sim, 1), []string{fmt.Sprintf("%s C: c1\nRoom: %d", couple, count-1)}; !slices.Equal(got, want) {
 		t.Errorf("in the night told %q, want %q", got, want)
 	}

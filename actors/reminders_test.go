@@ -351,7 +351,7 @@ func TestCrashAfterAskingRepeatsNoQuestion(t *testing.T) {
 	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	w, err := c.Weddings().Get(t.Context(), "c1")
 	c.check(err)
-	c.check(w.AskAgain(c.Weddings().Directory(), "1", c.now()))
+	c.check(w.Reminder().AskAgain(w.Bind(c.Weddings().Directory()), "1", c.now()))
 	record, err1 := event.Encode(w)
 	entry, err2 := event.Encode(w.Entry())
 	c.check(errors.Join(err1, err2))

@@ -18,7 +18,7 @@ import (
 
 func TestRestartResumesPendingDeliveries(t *testing.T) {
 	t.Parallel()
-	n, s := start(t, func(c *actors.Config) { c.Hold = 4 }), newSink(t)
+	n, s := start(t, func(c *actors.Config) { c.Buffer = 4 }), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusServiceUnavailable))
 	n.park("studio", "a", 10)
@@ -33,7 +33,7 @@ func TestRestartResumesPendingDeliveries(t *testing.T) {
 // those parked after that.
 func TestRestartKeepsOrderOfMemoryAndPark(t *testing.T) {
 	t.Parallel()
-	hold := func(c *actors.Config) { c.Hold = 8 }
+	hold := func(c *actors.Config) { c.Buffer = 8 }
 	n, s := start(t, hold), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusServiceUnavailable))
@@ -65,7 +65,7 @@ func TestRestartKeepsOrderOfMemoryAndPark(t *testing.T) {
 // be merged in the order that they had in the queue.
 func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 	t.Parallel()
-	hold := func(c *actors.Config) { c.Hold = 2 }
+	hold := func(c *actors.Config) { c.Buffer = 2 }
 	n, s := start(t, hold), newSink(t)
 	n.connect("studio", s)
 	ds := n.takeQueued("studio", func() {
@@ -122,7 +122,7 @@ func TestGracefulStopSendsNoDuplicates(t *testing.T) { //nolint:paralleltest // 
 func TestRestartKeepsTheOrderOfMoreThanOnePage(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
-	hold := func(cfg *actors.Config) { cfg.Hold = 2 }
+	hold := func(cfg *actors.Config) { cfg.Buffer = 2 }
 	n, _, sim := ruled(t, "2027-06-12T12:00:00+02:00", event.Target{}, func(in *event.Integration) {
 		in.Limits.PerRecipient, in.Limits.RecipientBurst = event.Duration(time.Hour), 1
 	})

@@ -69,8 +69,8 @@ func (s *System) integrationConfig() integration.Config {
 	return integration.Config{
 		Settings: integration.Settings{
 			Direct:        cfg.Direct,
-			Capacity:      cfg.Hold,
-			CapacityBytes: cfg.HoldBytes,
+			Capacity:      cfg.Buffer,
+			CapacityBytes: cfg.BufferBytes,
 			Timeout:       cfg.Timeout,
 			ParkLimit:     cfg.ParkLimit,
 			ProbeEvery:    cfg.ProbeEvery,

@@ -252,7 +252,7 @@ func TestVendorWithAccessTokens(t *testing.T) {
 
 func TestDeletedIntegrationsDeliveriesAreSkipped(t *testing.T) {
 	t.Parallel()
-	n, s := start(t, func(c *actors.Config) { c.Hold = 2 }), newSink(t)
+	n, s := start(t, func(c *actors.Config) { c.Buffer = 2 }), newSink(t)
 	n.connect("studio", s)
 	s.answers(func(receipt) int { return 503 })
 	n.park("studio", "a", 10)

@@ -76,7 +76,7 @@ func TestOutageCostsNoDelivery(t *testing.T) {
 	for _, lanes := range []int{1, 8} {
 		t.Run(strconv.Itoa(lanes), func(t *testing.T) {
 			t.Parallel()
-			n, s := start(t, func(c *actors.Config) { c.Hold = 16 }), newSink(t)
+			n, s := start(t, func(c *actors.Config) { c.Buffer = 16 }), newSink(t)
 			n.connect("studio", s)
 			s.answers(always(http.StatusServiceUnavailable))
 			for i := range lanes {

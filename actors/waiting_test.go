@@ -169,7 +169,7 @@ func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 		c.advance(time.Minute)
 		w, err := c.Weddings().Get(t.Context(), id)
 		c.check(err)
-		c.check(c.Contacts().Correct(t.Context(), contacts.Editor{}, w, w.Active()[0], contacts.Correction{Address: "rosa@blooms.test", Integration: "mail"}))
+		c.check(c.Contacts().Correct(t.Context(), contacts.Editor{}, w, w.Participants.Active()[0], contacts.Correction{Address: "rosa@blooms.test", Integration: "mail"}))
 		c.advance(9 * time.Hour)
 		c.wantMails(2)
 		text, _ := c.mailed(2)

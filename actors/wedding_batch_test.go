@@ -201,7 +201,7 @@ func TestBatchFollowsACorrectedAddress(t *testing.T) {
 	ids := c.book(3, false)
 	w, err := c.Weddings().Get(t.Context(), ids[1])
 	c.check(err)
-	c.check(c.Contacts().Correct(t.Context(), contacts.Editor{}, w, w.Active()[0], contacts.Correction{Address: "rosa@blooms.test", Integration: "mail"}))
+	c.check(c.Contacts().Correct(t.Context(), contacts.Editor{}, w, w.Participants.Active()[0], contacts.Correction{Address: "rosa@blooms.test", Integration: "mail"}))
 	c.release(3, 2*time.Second)
 	if text := c.covers(1, ids); !strings.Contains(text, "rosa@blooms.test") {
 		t.Errorf("the mail has the wrong recipient:\n%.600s", text)

@@ -169,7 +169,7 @@ func TestSuppliersChangeFollowsTheEventThatAddsHer(t *testing.T) {
 	n.announceToTeamAs(facts.Owner{facts.SupplierVar: "s1"}, "Mill")
 	n.results(teamSize - 1) // the other channels are ahead of hers
 	release()
-	n.record("lena4", func(w *wedding.Wedding) bool { return w.Location() == "Mill" })
+	n.record("lena4", func(w *wedding.Wedding) bool { return w.Facts.Location() == "Mill" })
 }
 
 func TestLaneDoesNotWaitForTheReportOfASuccess(t *testing.T) {
@@ -192,7 +192,7 @@ func TestLaneDoesNotWaitForTheReportOfASuccess(t *testing.T) {
 	move("s1", "mia5", "Hall")
 	move("s1", "lena4", "Mill") // it must wait, or the wedding could not tell which arrived last
 	d.await("Barn Hall")
-	n.record("lena4", func(w *wedding.Wedding) bool { return w.Location() == "Mill" })
+	n.record("lena4", func(w *wedding.Wedding) bool { return w.Facts.Location() == "Mill" })
 	move("s2", "noor6", "Park")
 	d.await("Barn Hall Park")
 	release()

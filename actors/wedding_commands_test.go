@@ -27,7 +27,9 @@ func TestWeddingRefusesBadCommandsOfOtherNodes(t *testing.T) {
 		_, err := end{x, "n2"}.Ask(t.Context(), "n1", "actors.wedding", []byte(`{"id":"lena4","command":`+command+`}`))
 		return err
 	}
-	participants := func() int { return len(n.record("lena4", func(*wedding.Wedding) bool { return true }).Active()) }
+	participants := func() int {
+		return len(n.record("lena4", func(*wedding.Wedding) bool { return true }).Participants.Active())
+	}
 	if err := ask(`{"setParticipant":{"id":"ana","owner":{"supplierId":"ana"}}}`); err != nil {
 		t.Fatal(err)
 	}

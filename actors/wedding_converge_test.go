@@ -43,8 +43,8 @@ func TestWeddingSkipsOnlyWhatIsReplaced(t *testing.T) {
 			c.late.channel, c.late.late = lenaPlans, time.Hour
 			n.announce(c.late)
 			n.results(max(2, len(strings.Fields(c.want))))
-			if w := n.converged("lena4", "Mill"); d.got() != c.want || w.Status() != c.status {
-				t.Errorf("sent %q and is %s, want %q and %s", d.got(), w.Status(), c.want, c.status)
+			if w := n.converged("lena4", "Mill"); d.got() != c.want || w.Facts.Status() != c.status {
+				t.Errorf("sent %q and is %s, want %q and %s", d.got(), w.Facts.Status(), c.want, c.status)
 			}
 		})
 	}

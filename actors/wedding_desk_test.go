@@ -158,8 +158,8 @@ func (n *node) record(id string, want func(*wedding.Wedding) bool) (w *wedding.W
 func (n *node) converged(id, place string) *wedding.Wedding {
 	n.t.Helper()
 	return n.record(id, func(w *wedding.Wedding) bool {
-		return w.Location() == place && !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool {
-			return len(r.Pending)+len(r.Owed) > 0 || !w.Holding(r, facts.Place)
+		return w.Facts.Location() == place && !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool {
+			return len(r.Pending)+len(r.Owed) > 0 || !w.Tracker().HasCurrent(r, facts.Place)
 		})
 	})
 }
@@ -168,6 +168,6 @@ func (n *node) converged(id, place string) *wedding.Wedding {
 func (n *node) knows(place string) {
 	n.t.Helper()
 	n.record("lena4", func(w *wedding.Wedding) bool {
-		return slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return r.Holds[facts.Place].Value == place })
+		return slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return r.Delivered[facts.Place].Value == place })
 	})
 }

@@ -84,7 +84,7 @@ func TestWeddingRecordsMergeConcurrently(t *testing.T) {
 		for _, id := range []string{a, b} {
 			n.record(id, func(w *wedding.Wedding) bool {
 				v := w.View(nil)
-				return w.Location() == "Mill, Loft" && v.GuestCount != nil && v.Capacity != nil && len(w.Aliases) == 1 && w.Named(a) && w.Named(b)
+				return w.Facts.Location() == "Mill, Loft" && v.GuestCount != nil && v.Capacity != nil && len(w.Aliases) == 1 && w.Named(a) && w.Named(b)
 			})
 		}
 	}

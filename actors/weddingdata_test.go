@@ -130,8 +130,8 @@ func TestWeddingsAreBuiltFromEventsOfAnEarlierRelease(t *testing.T) {
 		t.Fatalf("the last event is missing after the replay: %v", err)
 	}
 	hers := facts.Owner{"supplierId": "florist"}
-	if w := n.storedWedding("c7", recordExists); !strings.Contains(w.Start().Text, "T14:") || w.Admits(hers) || !w.Admits(facts.Owner{"supplierId": "lens"}) {
-		t.Errorf("the wedding starts at %s and admits the florist: %t", w.Start().Text, w.Admits(hers))
+	if w := n.storedWedding("c7", recordExists); !strings.Contains(w.Facts.Start().Text, "T14:") || w.Admits(hers) || !w.Admits(facts.Owner{"supplierId": "lens"}) {
+		t.Errorf("the wedding starts at %s and admits the florist: %t", w.Facts.Start().Text, w.Admits(hers))
 	}
 	n.storedWedding(facts.PrivateID("c7", hers), recordExists)
 	if !n.storedWedding("c8", recordExists).Admits(hers) {
@@ -144,7 +144,7 @@ func TestWeddingsAreBuiltFromEventsOfAnEarlierRelease(t *testing.T) {
 	if _, err := n.Replay(t.Context(), letters[0].Seq); !errors.Is(err, submit.ErrSuperseded) {
 		t.Errorf("replaying the outdated dead letter: %v", err)
 	}
-	if r := n.storedWedding("c9", recordExists).Recipients[0]; len(r.Holds) > 0 || len(r.Failures) == 0 {
+	if r := n.storedWedding("c9", recordExists).Recipients[0]; len(r.Delivered) > 0 || len(r.Failures) == 0 {
 		t.Errorf("a dead letter counts as delivered: %+v", r)
 	}
 	if _, err := n.Replay(t.Context(), letters[1].Seq); err != nil {
@@ -178,7 +178,7 @@ func TestDamagedWeddingIsRebuiltAndReconciled(t *testing.T) {
 	}
 	n.awaitNoBacklog()
 	n.storedWedding("c7", func(w *wedding.Wedding) bool {
-		return w != nil && strings.Contains(w.Start().Text, "T14:") && w.Holding(w.Recipients[0], facts.Start) && len(w.Recipients[0].Pending) == 0
+		return w != nil && strings.Contains(w.Facts.Start().Text, "T14:") && w.Tracker().HasCurrent(w.Recipients[0], facts.Start) && len(w.Recipients[0].Pending) == 0
 	})
 	if n.counts("wedsync_wedding_unapplied_total") == 0 {
 		t.Error("the metric counted nothing")
@@ -278,7 +278,7 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 	w.Merge(time.Now(), st)
 	w.SetParticipant(team.Participant{ID: "9", Name: "Ines <" + address + ">", Owner: facts.Owner{"supplierId": "9"}}, time.Now())
 	for _, to := range []string{address, "paul@band.example"} {
-		w.Recipient(tracking.Address{Integration: "mail", To: to}).Delivered(st.Content("c1"), time.Now())
+		w.Recipients.Ensure(tracking.Address{Integration: "mail", To: to}).NoteDelivered(st.Content("c1"), time.Now())
 	}
 	data, err := event.Encode(w)
 	if err == nil {
@@ -300,7 +300,7 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 		t.Errorf("the record is %s, %v", text, err)
 	}
 	after := n.storedWedding("c1", recordExists)
-	if _, err := json.Marshal(after.View(nil)); err != nil || after.Location() != "Barn" || after.Version <= w.Version || len(after.Active()) != 1 {
+	if _, err := json.Marshal(after.View(nil)); err != nil || after.Facts.Location() != "Barn" || after.Version <= w.Version || len(after.Participants.Active()) != 1 {
 		t.Errorf("the wedding is %+v, %v", after.View(nil), err)
 	}
 }

@@ -129,14 +129,14 @@ func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, ad
 		return Result{}, err
 	}
 	add(other)
-	k.seeOff(other.Roster(), nil) // those who stay removed have heard from the other wedding
+	k.seeOff(other.Participants.Roster(), nil) // those who stay removed have heard from the other wedding
 	k.w.Learn(n, true)
 	if err := k.save(ctx); err != nil || other.Changed.IsZero() {
 		return Result{}, err
 	}
 	var result Result
 	for _, r := range k.w.Recipients {
-		result.Corrections = append(result.Corrections, k.w.Corrections(r, nil)...)
+		result.Corrections = append(result.Corrections, k.w.Tracker().Corrections(r, nil)...)
 	}
 	_, err = k.savePointer(ctx, &wedding.Wedding{V: event.Version, ID: key, AliasOf: k.id}, revision)
 	return result, err

@@ -132,7 +132,7 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 		k.mergeUnlessPatched(ctx, statements)
 		k.w.Predates(k.knownGaps(), time.UnixMicro(s.Stamp.Accepted))
 	}
-	result.Summary = k.w.Summary(k.w.Interpret(s))
+	result.Summary = k.w.Snapshot().Summary(k.w.Interpret(s))
 	result.RecordKey = k.w.RecordKey()
 	result.Looping = a.detectLoop(k)
 	dir := k.Directory()
@@ -140,8 +140,8 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	for i, c := range a.Others {
 		result.Others = append(result.Others, a.registerAll(k, dir, statements[1+i], c.Dues, &result))
 	}
-	if k.w.Recovery.Holds(time.UnixMicro(s.Stamp.Accepted)) { // the deliveries may have been sent after the backup
-		k.w.Doubt()
+	if k.w.Recovery.Delays(time.UnixMicro(s.Stamp.Accepted)) { // the deliveries may have been sent after the backup
+		k.w.Recipients.Doubt()
 	}
 	k.mustSave = k.mustSave || !reads
 	if k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
@@ -165,7 +165,7 @@ func (a *Apply) registerAll(k *Keeper, dir *Directory, stated *facts.Statement, 
 			found.Content = &content
 		}
 		if !found.Admitted && due.Personal {
-			found.Admitted = k.w.RemovedSince(due.Owner, s)
+			found.Admitted = k.w.Participants.RemovedSince(due.Owner, s)
 		}
 		due.To = slices.DeleteFunc(slices.Clone(due.To), func(to tracking.Address) bool { return k.erased(s.Stamp, "", to.To) })
 		isMessage := due.Personal && found.Admitted && due.Outcome == ""
@@ -239,7 +239,7 @@ func (k *Keeper) register(a *Apply, s *facts.Statement, due Due, c event.Content
 	if a.Resend != nil {
 		found.Superseded, found.Overtaken = len(due.To) > 0 && !a.Resend.Force, a.Resend.Force
 		for _, to := range due.To {
-			r := k.w.Peek(to)
+			r := k.w.Recipients.Peek(to)
 			if a.Resend.Lost {
 				r.Lost(c)
 			}

@@ -64,14 +64,14 @@ func (s *Service) likelyKey(st *facts.Statement) string {
 // replay notes a past delivery at a recipient, and returns the corrections that the recipient needs.
 func (k *Keeper) replay(a *Apply, due Due, c event.Content) (all []tracking.Correction) {
 	for _, to := range due.To {
-		r := k.w.Peek(to)
+		r := k.w.Recipients.Peek(to)
 		finished := a.Replay == progress.Waiting && !r.Awaits(c)
 		if finished || due.Outcome != event.Delivered && r.Has(c) {
 			continue
 		}
 		r = k.w.Track(to, a.Statement)
 		r.Owner, r.Personal = due.Owner, due.Personal
-		switch c := k.w.Personal(r, c); {
+		switch c := k.w.Tracker().Personalize(r, c); {
 		case due.Outcome == "":
 			r.Expect(c)
 		case due.Outcome != event.Delivered && due.Reason != event.ReasonEcho:
@@ -81,7 +81,7 @@ func (k *Keeper) replay(a *Apply, due Due, c event.Content) (all []tracking.Corr
 		default:
 			r.Arrived(c)
 		}
-		all = append(all, k.w.Corrections(r, nil)...)
+		all = append(all, k.w.Tracker().Corrections(r, nil)...)
 	}
 	return all
 }

@@ -69,10 +69,10 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 		changes = append(changes, change())
 	}
 	for i := range 200 {
-		to := w.Recipient(tracking.Address{Integration: name(64), To: name(240) + "@example.org"})
+		to := w.Recipients.Ensure(tracking.Address{Integration: name(64), To: name(240) + "@example.org"})
 		to.Owner, to.Personal = w.Participants[i/2].Owner, true
 		for _, c := range []event.Content{bookings[i/2], changes[1], changes[0]} { // out of order, so that a correction is owed
-			to.Delivered(c, now)
+			to.NoteDelivered(c, now)
 		}
 		to.Fail(changes[2], event.Dead, "attempts_exhausted")
 		for _, c := range changes[3:] {
@@ -81,7 +81,7 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 		}
 	}
 	for _, p := range w.Participants {
-		if err := w.Answer(p.PersonKey(), w.Version, answers.Answer{Declined: true, Comment: words(answers.MaxCommentChars), At: now}); err != nil {
+		if err := w.Book().Answer(p.PersonKey(), w.Version, answers.Answer{Declined: true, Comment: words(answers.MaxCommentChars), At: now}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -74,12 +74,12 @@ func (k *Keeper) readdress(cmd *Readdress) error {
 		k.followCorrection(cmd)
 		return nil
 	}
-	wrong := k.wrongAddress(cmd, k.w.ParticipantByID(cmd.Participant))
-	if err := k.w.Readdress(cmd.Participant, wrong, cmd.Right, k.Now()); err != nil {
+	wrong := k.wrongAddress(cmd, k.w.Participants.ParticipantByID(cmd.Participant))
+	if err := k.w.Reminder().Readdress(cmd.Participant, wrong, cmd.Right, k.Now()); err != nil {
 		return err
 	}
 	if m, _ := k.Directory().Describe(cmd.Right); wrong != (tracking.Address{}) && isPhone(m) {
-		for _, p := range k.w.Active() {
+		for _, p := range k.w.Participants.Active() {
 			if p.ID == cmd.Participant && p.Phone != "" {
 				p.Phone = m.Contact
 			}
@@ -90,15 +90,15 @@ func (k *Keeper) readdress(cmd *Readdress) error {
 
 // followCorrection runs a Readdress that comes from another wedding.
 func (k *Keeper) followCorrection(cmd *Readdress) {
-	p := k.w.ParticipantOf(cmd.Owner)
+	p := k.w.Participants.ParticipantOf(cmd.Owner)
 	if p == nil { // the old links would work again if the supplier returned
 		right, _ := k.Directory().Describe(cmd.Right)
-		k.w.Follow(cmd.Owner, cmd.Wrong, right, k.Now())
+		k.w.Reminder().Follow(cmd.Owner, cmd.Wrong, right, k.Now())
 		return
 	}
 	for _, m := range k.Directory().Methods(k.w, p) {
 		if m.Address == cmd.Right {
-			k.w.Follow(cmd.Owner, k.wrongAddress(cmd, p), m, k.Now())
+			k.w.Reminder().Follow(cmd.Owner, k.wrongAddress(cmd, p), m, k.Now())
 		}
 	}
 }
@@ -106,5 +106,5 @@ func (k *Keeper) followCorrection(cmd *Readdress) {
 // wrongAddress returns the address that a correction replaces. The repeat of an interrupted request does not know it,
 // because the contact has already changed.
 func (k *Keeper) wrongAddress(cmd *Readdress, p *team.Participant) tracking.Address {
-	return cmp.Or(cmd.Wrong, k.w.FormerAddress(k.Directory(), p, cmd.Right.Integration))
+	return cmp.Or(cmd.Wrong, k.w.Messenger().FormerAddress(k.w.Bind(k.Directory()), p, cmd.Right.Integration))
 }

@@ -72,7 +72,7 @@ type SaveDraft struct {
 }
 
 func (c *SaveDraft) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	if err := k.verify(ctx); err != nil || k.w.DraftRevision() != c.Revision {
+	if err := k.verify(ctx); err != nil || k.w.Editor().DraftRevision() != c.Revision {
 		return Result{Changed: true}, err
 	}
 	k.w.Draft.Replace(c.Draft, k.Now())

@@ -34,7 +34,7 @@ func TestConcurrentReportsWithoutAnActorAreAllStored(t *testing.T) {
 	stored, err := o.At(ctx, "c1")
 	o.must(err)
 	for i := range reports {
-		if stored.Peek(tracking.Address{Integration: fmt.Sprint("crm", i)}).Holds[barn.Name].Value != barn.Value {
+		if stored.Recipients.Peek(tracking.Address{Integration: fmt.Sprint("crm", i)}).Delivered[barn.Name].Value != barn.Value {
 			t.Errorf("the success of crm%d is not stored", i)
 		}
 	}

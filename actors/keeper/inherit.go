@@ -41,9 +41,9 @@ type Relinquish struct {
 }
 
 func (c *Relinquish) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	roster := k.w.Roster()
+	roster := k.w.Participants.Roster()
 	k.w.Relinquish(c.People, k.Now())
-	k.w.TellRemoved(k.Directory(), roster, nil, k.Now())
+	k.w.Messenger().TellRemoved(k.w.Bind(k.Directory()), roster, nil, k.Now())
 	return Result{}, nil
 }
 
@@ -57,7 +57,9 @@ func (s *Service) transferredMessage(ctx context.Context, d *event.Delivery, c e
 	}
 	for _, e := range successors {
 		w, err := s.At(ctx, e.Key)
-		works := func(to tracking.Address) bool { return w.ParticipantOf(w.Peek(to).Owner) != nil }
+		works := func(to tracking.Address) bool {
+			return w.Participants.ParticipantOf(w.Recipients.Peek(to).Owner) != nil
+		}
 		switch {
 		case err != nil:
 			return nil, err

@@ -49,7 +49,7 @@ func (s *Service) NewKeeper(id string, epoch uint64) *Keeper {
 func (k *Keeper) Dirty() bool { return k.dirty }
 
 // Calling reports whether an attempt is in flight; see [wedding.Wedding.Calling].
-func (k *Keeper) Calling() bool { return k.w != nil && k.w.Calling() }
+func (k *Keeper) Calling() bool { return k.w != nil && k.w.Recipients.Calling() }
 
 // Newest returns the latest acceptance time of the statements of the wedding's facts, or 0 if it is not in memory.
 func (k *Keeper) Newest() (accepted int64) {
@@ -122,12 +122,12 @@ func (k *Keeper) attempt(ctx context.Context, requests []Request) (_ []Result, e
 		return nil, err
 	}
 	for i, r := range requests {
-		version, participants := k.w.Version, len(k.w.Active())
+		version, participants := k.w.Version, len(k.w.Participants.Active())
 		if results[i], err = k.executeOnce(ctx, r); err != nil {
 			return nil, err
 		}
 		k.change.note(r.Command, k.w.Version != version)
-		changed := k.w.Version != version || len(k.w.Active()) != participants
+		changed := k.w.Version != version || len(k.w.Participants.Active()) != participants
 		if changed || affectsQuestions(r.Command) {
 			k.reschedule()
 		}
@@ -200,12 +200,12 @@ func (k *Keeper) load(ctx context.Context) error {
 	k.fresh = true
 	if w == nil {
 		k.w = &wedding.Wedding{ID: k.id}
-		k.w.Obey(k.Service)
+		k.w.SetPolicy(k.Service)
 		k.w.Refresh(k.Now())
 		return nil
 	}
 	if k.doubtful || k.epoch == 0 || w.Epoch != k.epoch {
-		w.Doubt()
+		w.Recipients.Doubt()
 	}
 	oldEntry := k.Index.LacksSize(k.id) || k.Index.LacksAttention(k.id, w) // the entry of an earlier release must be replaced
 	if !k.doubtful && !w.HasOldComments() && !oldEntry {
@@ -246,7 +246,7 @@ func (k *Keeper) save(ctx context.Context) error {
 	if k.exists() && k.w.AliasOf == "" {
 		k.w.Epoch = k.epoch
 		k.ensureCommandID()
-		k.mirrorParticipants()
+		k.reportStates()
 		data, err1 := encode(k.w)
 		entry, err2 := index.EncodeEntry(k.w, data)
 		err := errors.Join(err1, err2, k.checkGrowth(data))

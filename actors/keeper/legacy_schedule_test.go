@@ -83,7 +83,7 @@ func (o *oldWedding) deliverOld(title, to string) {
 		st.Scope = ""
 		o.saved.Sheets = &runsheet.Sheets{} // keeps Merge from converting what people hold
 		o.saved.Merge(o.now, st)
-		r := o.saved.Recipient(tracking.Address{Integration: st.Channel})
+		r := o.saved.Recipients.Ensure(tracking.Address{Integration: st.Channel})
 		r.Owner, r.Personal, r.DeliveredAt = st.ChannelOwner, true, o.now
 		r.Stated(st.Content("k7"))
 	}
@@ -147,7 +147,7 @@ func TestOldListIsReplacedOnlyByItsSuppliers(t *testing.T) {
 				}
 				o.wantTitles(c.want)
 				w := o.get()
-				if c.upToDate != "" && !w.Holding(w.Peek(tracking.Address{Integration: "supplier:dashboard:" + c.upToDate}), facts.Schedule) {
+				if c.upToDate != "" && !w.Tracker().HasCurrent(w.Recipients.Peek(tracking.Address{Integration: "supplier:dashboard:" + c.upToDate}), facts.Schedule) {
 					t.Errorf("%s is no longer up to date", c.upToDate)
 				}
 			})

@@ -17,7 +17,7 @@ type Forget struct {
 }
 
 func (c *Forget) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	k.w.Peek(c.To).Lost(event.Content{Events: c.Events})
+	k.w.Recipients.Peek(c.To).Lost(event.Content{Events: c.Events})
 	return Result{}, k.verify(ctx)
 }
 
@@ -44,7 +44,7 @@ type LoseNotice struct {
 }
 
 func (c *LoseNotice) run(ctx context.Context, k *Keeper, _ event.WeddingName) (result Result, _ error) {
-	if n, needed := k.w.NoticeLost(c.To, c.Number, c.By); needed {
+	if n, needed := k.w.Messenger().NoticeLost(c.To, c.Number, c.By); needed {
 		result.Reopened = &n
 	}
 	return result, k.verify(ctx)

@@ -75,7 +75,7 @@ func (k *Keeper) aboutDuplicatesJob(m *messaging.Report) bool {
 // have closed that job. A cancellation closes it too, so it is still sent.
 func (k *Keeper) reopensJob(m *messaging.Report) bool {
 	entry, ok := k.Registry.Lookup(m.To[0].Integration)
-	if !ok || m.Step != messaging.StepBegin || k.w.ParticipantOf(entry.Integration.Principal()) == nil {
+	if !ok || m.Step != messaging.StepBegin || k.w.Participants.ParticipantOf(entry.Integration.Principal()) == nil {
 		return false
 	}
 	cancels := slices.ContainsFunc(m.Content.Facts, func(f event.Fact) bool { return f.Value == facts.Cancelled })

@@ -91,7 +91,7 @@ func (s *Service) readMessage(ctx context.Context, d *event.Delivery, c event.Co
 // MessageFrom returns what a pending message would say according to the caller's copy of a wedding.
 func (s *Service) MessageFrom(w *wedding.Wedding, d *event.Delivery, c event.Content, t messaging.PendingMessage) *MessageContent {
 	to := s.Addresses(d)
-	return s.addressMessage(w, w.Letter(to, c, t, s.Now()), to, t.Owner)
+	return s.addressMessage(w, w.Messenger().Content(to, c, t, s.Now()), to, t.Owner)
 }
 
 // addressMessage completes the message content, unless it is nil. If owner is nil, the wedding supplies it.
@@ -100,14 +100,14 @@ func (s *Service) addressMessage(w *wedding.Wedding, text *messaging.MessageCont
 		return nil
 	}
 	if owner == nil {
-		owner = w.Peek(to[0]).Owner
+		owner = w.Recipients.Peek(to[0]).Owner
 	}
 	l := &MessageContent{MessageContent: *text, WeddingID: facts.PublicID(w.ID), Owner: maps.Clone(owner)}
 	if l.Asks {
 		l.Token = tokenFor(w, to, owner)
 	}
-	person := cmp.Or(w.ParticipantOf(owner), &team.Participant{Owner: owner})
-	for _, role := range append(w.ParticipantsOf(person.PersonKey()), person) {
+	person := cmp.Or(w.Participants.ParticipantOf(owner), &team.Participant{Owner: owner})
+	for _, role := range append(w.Participants.ParticipantsOf(person.PersonKey()), person) {
 		l.Channels = collect.AppendNew(l.Channels, role.ChannelsOrDefault()...)
 	}
 	l.Channels = append(l.Channels, w.Channels...)
@@ -133,12 +133,12 @@ func (s *Service) inUse(a tracking.Address, channels []string) bool {
 
 // tokenFor returns the token for a message, or "" if an answer could not be attributed to one person.
 func tokenFor(w *wedding.Wedding, to []tracking.Address, owner facts.Owner) string {
-	key := w.PersonKey(&tracking.Recipient{Address: to[0], Owner: owner, Personal: true})
+	key := w.Tracker().PersonKey(&tracking.Recipient{Address: to[0], Owner: owner, Personal: true})
 	switch {
 	case len(to) == 1:
-		return w.TokenAt(key, to[0].To)
-	case w.ParticipantOf(owner) != nil:
-		return w.Token(key)
+		return w.Signer().TokenAt(key, to[0].To)
+	case w.Participants.ParticipantOf(owner) != nil:
+		return w.Signer().Token(key)
 	}
 	return ""
 }

@@ -59,7 +59,7 @@ func TestReportsShareACheckpointUnlessTheyAreLost(t *testing.T) {
 		stored, err := o.At(ctx, "c1")
 		o.must(err)
 		for id := range all {
-			if stored.Peek(tracking.Address{Integration: id}).Holds[barn.Name].Value != barn.Value {
+			if stored.Recipients.Peek(tracking.Address{Integration: id}).Delivered[barn.Name].Value != barn.Value {
 				t.Errorf("lost is %t: the success of %s is not stored", lost, id)
 			}
 		}

@@ -13,7 +13,7 @@ type SetParticipant struct {
 }
 
 func (c *SetParticipant) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
-	roster := k.w.Roster()
+	roster := k.w.Participants.Roster()
 	if invalid := k.w.SetParticipant(c.Participant, k.Now()); invalid != nil {
 		return Result{Invalid: invalid}, nil
 	}
@@ -30,7 +30,7 @@ type RemoveParticipant struct {
 func (c *RemoveParticipant) validate() error { return requireID("participant", c.ID) }
 
 func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	roster := k.w.Roster()
+	roster := k.w.Participants.Roster()
 	removed := k.w.RemoveParticipant(c.ID, k.Now())
 	k.seeOff(roster, c.Notify)
 	return Result{NotFound: !removed}, nil
@@ -40,7 +40,7 @@ func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingNam
 func (k *Keeper) seeOff(roster []team.Participant, notify *bool) {
 	dir := k.Directory()
 	k.w.NoteRemoved(dir, roster, k.Now())
-	k.w.TellRemoved(dir, roster, notify, k.Now())
+	k.w.Messenger().TellRemoved(k.w.Bind(dir), roster, notify, k.Now())
 }
 
 // NoteTold notes that the planner has personally told a supplier whether the supplier is needed.
@@ -51,7 +51,7 @@ type NoteTold struct {
 func (c *NoteTold) validate() error { return requireID("person", c.Person) }
 
 func (c *NoteTold) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	return Result{NotFound: !k.w.NoteTold(c.Person, k.Now())}, nil
+	return Result{NotFound: !k.w.Participants.NoteTold(c.Person, k.Now())}, nil
 }
 
 // Welcome is the command for [wedding.Wedding.Welcome].
@@ -61,7 +61,7 @@ type Welcome struct {
 }
 
 func (c *Welcome) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	k.w.Welcome(k.Directory(), c.Notify, c.Loaded, k.Now())
+	k.w.Messenger().Welcome(k.w.Bind(k.Directory()), c.Notify, c.Loaded, k.Now())
 	k.reschedule()
 	return Result{}, nil
 }

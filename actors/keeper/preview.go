@@ -56,8 +56,8 @@ func (s *Service) PreviewPatch(w *wedding.Wedding, events []*event.Event, channe
 		}
 	}
 	for _, to := range w.DelayRecipients(s.Directory()) {
-		n := Notification{Address: to, Owner: w.Peek(to).Owner, Type: event.WeddingUpdate}
-		if p := w.ParticipantOf(n.Owner); p != nil && len(p.ChannelsOrDefault()) > 0 {
+		n := Notification{Address: to, Owner: w.Recipients.Peek(to).Owner, Type: event.WeddingUpdate}
+		if p := w.Participants.ParticipantOf(n.Owner); p != nil && len(p.ChannelsOrDefault()) > 0 {
 			n.Channel = p.ChannelsOrDefault()[0]
 		}
 		all = append(all, n)
@@ -108,7 +108,7 @@ func (s *Service) PreviewApplied(ctx context.Context, ev *event.Event) (*wedding
 	if w.AdmitsAuthor(st) {
 		w.Merge(s.Now(), st)
 	}
-	if w.Version == version || !w.KeepsUpToDate() {
+	if w.Version == version || !w.Filter().KeepsUpToDate() {
 		return w, nil
 	}
 	if pending, err := s.unapplied(ctx, ev.Seq); pending || err != nil {

@@ -36,7 +36,7 @@ func (c *LinkRecord) run(_ context.Context, k *Keeper, _ event.WeddingName) (Res
 	switch linked, decided := k.w.Records[c.Integration]; {
 	case !c.Implied:
 		if entry, ok := k.Registry.Lookup(c.Integration); ok && len(entry.Integration.Principal()) > 0 {
-			k.w.Recipient(tracking.Address{Integration: c.Integration}).Owner = entry.Integration.Principal()
+			k.w.Recipients.Ensure(tracking.Address{Integration: c.Integration}).Owner = entry.Integration.Principal()
 		}
 		k.w.LinkRecord(k.Directory(), c.Integration, c.Record, k.Now())
 	case decided && linked != c.Record && (c.Replaces == nil || *c.Replaces != linked):
@@ -55,7 +55,7 @@ type ScreenWebhook struct {
 
 func (c *ScreenWebhook) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	screening := k.w.ScreenWebhook(c.Integration, c.Webhook, k.Now())
-	if r := k.w.Peek(tracking.Address{Integration: c.Integration}); len(screening.Changes) == 0 && k.w.Lags(r) {
+	if r := k.w.Recipients.Peek(tracking.Address{Integration: c.Integration}); len(screening.Changes) == 0 && k.w.Messenger().Lags(r) {
 		k.reschedule()
 	}
 	k.alert()
@@ -80,7 +80,7 @@ func (c *ReadRecord) validate() error {
 }
 
 func (c *ReadRecord) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	k.w.Peek(tracking.Address{Integration: c.Integration}).Record.AddWebhook(c.Event, c.Facts, k.Now())
+	k.w.Recipients.Peek(tracking.Address{Integration: c.Integration}).Record.AddWebhook(c.Event, c.Facts, k.Now())
 	k.wakeBy(k.Now().Add(k.Clock.Slack(readDelay)))
 	return Result{}, nil
 }

@@ -14,7 +14,7 @@ type ReadRemarks struct {
 }
 
 func (c *ReadRemarks) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	k.w.ReadRemarks(c.Person, c.UpTo, k.Now())
+	k.w.RemarkLog().MarkRead(c.Person, c.UpTo, k.Now())
 	k.reschedule()
 	return Result{}, k.verify(ctx)
 }
@@ -25,7 +25,7 @@ type AddRemark struct {
 }
 
 func (c *AddRemark) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	err := k.w.AddRemark(c.Remark)
+	err := k.w.Book().AddRemark(c.Remark)
 	if c.Remark.Kind == answers.RemarkMaybe || c.Remark.Kind == answers.RemarkReply {
 		k.reschedule()
 	}
@@ -40,7 +40,7 @@ type WithdrawDecline struct {
 func (c *WithdrawDecline) validate() error { return requireID("person", c.Person) }
 
 func (c *WithdrawDecline) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	withdrawn := k.w.WithdrawDecline(c.Person)
+	withdrawn := k.w.Book().WithdrawDecline(c.Person)
 	if withdrawn {
 		k.reschedule()
 	}

@@ -112,7 +112,9 @@ func (c *crashTest) processAsRelease15(r keeper.Request) {
 func TestInterruptedCommandHasItsTrueResult(t *testing.T) {
 	t.Parallel()
 	remark := answers.Remark{Person: "supplierId=harp", Kind: answers.RemarkReply, Text: "Is there a ramp?"}
-	unchanged := func(w *wedding.Wedding) bool { return w.Version == 1 && w.Draft.Saves == 0 && len(w.Active()) == 1 }
+	unchanged := func(w *wedding.Wedding) bool {
+		return w.Version == 1 && w.Draft.Saves == 0 && len(w.Participants.Active()) == 1
+	}
 	for name, test := range map[string]struct {
 		command   keeper.Command
 		ifVersion *uint64
@@ -120,7 +122,7 @@ func TestInterruptedCommandHasItsTrueResult(t *testing.T) {
 		check     func(*wedding.Wedding) bool
 	}{
 		"patch":    {command: move("k1", 1, "Loft"), check: func(w *wedding.Wedding) bool { return w.Version == 2 }},
-		"removal":  {command: &keeper.RemoveParticipant{ID: "harp"}, check: func(w *wedding.Wedding) bool { return len(w.Active()) == 0 }},
+		"removal":  {command: &keeper.RemoveParticipant{ID: "harp"}, check: func(w *wedding.Wedding) bool { return len(w.Participants.Active()) == 0 }},
 		"draft":    {command: &keeper.SaveDraft{Revision: 1}, check: func(w *wedding.Wedding) bool { return w.Draft.Saves == 1 }},
 		"remark":   {command: &keeper.AddRemark{Remark: remark}, check: func(w *wedding.Wedding) bool { return w.Remarked == 1 }},
 		"deletion": {command: &keeper.Delete{}, check: func(w *wedding.Wedding) bool { return w == nil }},
@@ -232,7 +234,7 @@ func TestSlowActorCatchesUpWithRepeatedCommands(t *testing.T) {
 	c.must(err)
 	process(keeper.Request{Command: &keeper.RemoveParticipant{ID: "oud"}, CommandID: "removal"})
 	process(late)
-	if n := len(c.stored().Active()); n != 1 {
+	if n := len(c.stored().Participants.Active()); n != 1 {
 		t.Errorf("the wedding has %d participants, want only the harpist", n)
 	}
 }

@@ -87,7 +87,7 @@ type AskAgain struct {
 func (c *AskAgain) validate() error { return requireID("participant", c.Participant) }
 
 func (c *AskAgain) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	return refusal(k.w.AskAgain(k.Directory(), c.Participant, k.Now())), nil
+	return refusal(k.w.Reminder().AskAgain(k.w.Bind(k.Directory()), c.Participant, k.Now())), nil
 }
 
 // answer records a Reply.
@@ -99,13 +99,13 @@ func (k *Keeper) answer(r *Reply) error {
 	}
 	var err error
 	if r.Plain != nil {
-		err = k.w.Acknowledge(r.Version, r.Answer, r.Plain.Remark, r.Plain.From, k.Now())
+		err = k.w.Reminder().Acknowledge(r.Version, r.Answer, r.Plain.Remark, r.Plain.From, k.Now())
 	} else {
-		err = k.w.Answer(r.Person, r.Version, r.Answer)
+		err = k.w.Book().Answer(r.Person, r.Version, r.Answer)
 	}
-	declinedOtherDate := r.Plain == nil && k.w.Decline(r.Person) == event.DeclinedOtherDate
+	declinedOtherDate := r.Plain == nil && k.w.Book().Decline(r.Person) == event.DeclinedOtherDate
 	if r.AskAt != nil && (errors.Is(err, facts.ErrChanged) || declinedOtherDate) {
-		k.w.AskAt(r.Person, *r.AskAt, k.Now())
+		k.w.Reminder().AskAt(r.Person, *r.AskAt, k.Now())
 	}
 	return err
 }

@@ -36,17 +36,17 @@ func (k *Keeper) report(ctx context.Context, m *messaging.Report) (Result, error
 	}
 	if len(m.Content.Facts) == 0 {
 		if m.Turn != nil { // the wedding keeps nothing about such a message
-			return Result{Message: k.addressMessage(k.w, k.w.Letter(m.To, m.Content, *m.Turn, k.Now()), m.To, m.Turn.Owner)}, nil
+			return Result{Message: k.addressMessage(k.w, k.w.Messenger().Content(m.To, m.Content, *m.Turn, k.Now()), m.To, m.Turn.Owner)}, nil
 		}
 		own := *m
-		own.To = collect.Filter(m.To, func(to tracking.Address) bool { return k.w.Peek(to).Awaits(m.Content) })
+		own.To = collect.Filter(m.To, func(to tracking.Address) bool { return k.w.Recipients.Peek(to).Awaits(m.Content) })
 		m = &own
 	}
 	ended := m.Step == messaging.StepDelivered || m.Step == messaging.StepFailed
 	oneDestination := len(m.To) == 1 && m.To[0].To == ""
-	if ended && oneDestination && k.w.Peek(m.To[0]).Personal {
+	if ended && oneDestination && k.w.Recipients.Peek(m.To[0]).Personal {
 		if method, ok := k.Directory().Describe(m.To[0]); ok {
-			k.w.Reached(method)
+			k.w.Recipients.Reached(method)
 		}
 	}
 	notified := k.w.Notified
@@ -63,14 +63,14 @@ func (k *Keeper) report(ctx context.Context, m *messaging.Report) (Result, error
 	failed := m.Outcome == event.Dead || m.Refusal != nil && m.Refusal.Permanent
 	finished := effect.Superseded || ended || failed
 	for _, to := range m.To {
-		if r := k.w.Peek(to); m.Outcome == event.Skipped && !k.w.Admits(r.Owner) { // a participant who comes back needs the same update
+		if r := k.w.Recipients.Peek(to); m.Outcome == event.Skipped && !k.w.Admits(r.Owner) { // a participant who comes back needs the same update
 			r.Updated = ""
 		}
-		switch r := k.w.Peek(to); {
+		switch r := k.w.Recipients.Peek(to); {
 		case r.Personal && k.Reminds(k.w.Agency) && failed:
-			k.w.Undelivered(k.w.PersonKey(r), to)
+			k.w.Reminder().Undelivered(k.w.Tracker().PersonKey(r), to)
 			k.reschedule()
-		case finished && !tracking.ExpectsDelivery(r) && (len(r.Record.Webhooks) > 0 || k.w.Lags(r)):
+		case finished && !tracking.ExpectsDelivery(r) && (len(r.Record.Webhooks) > 0 || k.w.Messenger().Lags(r)):
 			k.wakeBy(time.Unix(1, 0).UTC())
 		}
 	}

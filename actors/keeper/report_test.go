@@ -47,7 +47,7 @@ func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 			}
 			stored, err := o.At(ctx, "c1")
 			o.must(err)
-			if held := stored.Peek(tracking.Address{Integration: "crm"}).Holds[barn.Name]; held.Value != barn.Value {
+			if held := stored.Recipients.Peek(tracking.Address{Integration: "crm"}).Delivered[barn.Name]; held.Value != barn.Value {
 				t.Errorf("the wedding says that the system has %q, want %q", held.Value, barn.Value)
 			}
 		})
@@ -90,7 +90,7 @@ func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
 	if stored.Remarked != 7 {
 		t.Errorf("the last remark is %d, want the overlay's 7", stored.Remarked)
 	}
-	if got := stored.Peek(tracking.Address{Integration: "crm"}).Holds[barn.Name]; got.Value != barn.Value {
+	if got := stored.Recipients.Peek(tracking.Address{Integration: "crm"}).Delivered[barn.Name]; got.Value != barn.Value {
 		t.Errorf("the wedding says that the system has %q, want %q", got.Value, barn.Value)
 	}
 }

@@ -60,7 +60,7 @@ func (k *Keeper) forgetLost(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	k.w.ForgetLost(k.Directory(), collect.Map(kept, func(e journal.Parked) *event.Delivery { return e.Delivery }), k.Now())
+	k.w.Messenger().ForgetLost(k.w.Bind(k.Directory()), collect.Map(kept, func(e journal.Parked) *event.Delivery { return e.Delivery }), k.Now())
 	k.wakeBy(k.Now().UTC()) // a correction is due even if the wedding sends no reminders or updates
 	return nil
 }

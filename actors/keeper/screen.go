@@ -82,7 +82,7 @@ func (s *Service) after(ctx context.Context, st *facts.Statement, unrouted []*ev
 	w := at.Found
 	if w == nil {
 		w = wedding.New(at.name.String())
-		w.Obey(s)
+		w.SetPolicy(s)
 	}
 	if earlier := slices.DeleteFunc(s.admitted(w, unrouted), func(other *facts.Statement) bool { return !w.Takes(other) }); len(earlier) > 0 {
 		w.Merge(s.Now(), earlier...)

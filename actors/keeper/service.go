@@ -195,7 +195,7 @@ func (s *Service) decodeStored(id string, data []byte, gaps wedding.Gaps) (*wedd
 	w.AdoptComments()
 	w.AdoptNotifying()
 	w.Recover(gaps)
-	w.Obey(s)
+	w.SetPolicy(s)
 	return w, nil
 }
 

@@ -55,7 +55,7 @@ func (k *Keeper) reconsider() {
 	for _, row := range k.w.Rows(k.Directory()) {
 		for _, m := range row.Methods {
 			if m.Unreachable != "" && row.Answer == nil {
-				k.w.Undelivered(row.Person, m.Address)
+				k.w.Reminder().Undelivered(row.Person, m.Address)
 			}
 		}
 	}

@@ -34,7 +34,7 @@ func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 	}
 	notified := k.w.Notified
 	onlyRecorded := m.Sent > 0 && k.w.OnlyRecording(k.Now()) // the previous Wake has taken every step
-	k.w.Sent(m.Sent)
+	k.w.Queue().Sent(m.Sent)
 	if !onlyRecorded {
 		m.takeSteps(k)
 	}
@@ -57,19 +57,19 @@ func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 // takeSteps adds the updates, reminders and alerts that are due, and sets the timer for the next.
 func (m *Wake) takeSteps(k *Keeper) {
 	for _, n := range m.Undelivered {
-		k.w.Undelivered(n.Person, n.To)
+		k.w.Reminder().Undelivered(n.Person, n.To)
 	}
 	k.w.Refresh(k.Now())
 	dir := k.Directory()
 	for _, person := range m.OverBudget {
-		k.w.GiveUp(dir, person, k.Now())
+		k.w.Reminder().GiveUp(k.w.Bind(dir), person, k.Now())
 	}
 	k.noteWays(dir)
 	again := k.w.BringUpToDate(dir, k.Now())
 	again = times.Earlier(again, k.w.ReadRecords(dir, k.Now()))
 	reminders := k.Reminders
 	reminders.Enabled = k.Reminds(k.w.Agency)
-	k.w.Due = k.w.Remind(dir, reminders, k.Now())
+	k.w.Due = k.w.Reminder().Remind(k.w.Bind(dir), reminders, k.Now())
 	k.w.Planned = reminders.Enabled
 	k.wakeBy(again)
 	k.alert()
@@ -102,7 +102,7 @@ func (k *Keeper) copyForNotices() (*wedding.Wedding, error) {
 // reschedule makes the wedding due, because its reminders or updates may have changed.
 func (k *Keeper) reschedule() {
 	k.w.Planned = k.Reminds(k.w.Agency)
-	sendsMessages := k.w.Planned || k.w.KeepsUpToDate()
+	sendsMessages := k.w.Planned || k.w.Filter().KeepsUpToDate()
 	if sendsMessages && len(k.w.Participants) > 0 && k.w.Private == nil {
 		k.w.Due = time.Unix(1, 0).UTC()
 	}
@@ -112,7 +112,7 @@ func (k *Keeper) reschedule() {
 func (s *Service) Wake(ctx context.Context, id string, m Wake) (*wedding.Wedding, error) {
 	result, err := s.Do(ctx, id, &m)
 	if result.Wedding != nil {
-		result.Wedding.Obey(s)
+		result.Wedding.SetPolicy(s)
 	}
 	return result.Wedding, err
 }

@@ -20,7 +20,7 @@ func (s *Service) Ways(e *wedding.Entry) string { return s.Directory().ways(e) }
 
 func (d *Directory) ways(e *wedding.Entry) string {
 	var text strings.Builder
-	if d.Mirrors(e.Agency, e.ID) { // a new mapping gets the current mirrored states
+	if d.ReportsStates(e.Agency, e.ID) { // a new mapping gets the current mirrored states
 		text.WriteString("mirrored\n")
 	}
 	d.writeDestinations(&text, e.Channels)
@@ -73,7 +73,7 @@ func (d *Directory) writeFilters(text *strings.Builder, channels []string, integ
 // noteWays records the ways with which a wedding is about to compare its participants.
 func (k *Keeper) noteWays(dir *Directory) {
 	k.w.Ways = ""
-	if k.w.KeepsUpToDate() || k.w.Private == nil && (k.Mirrors(k.w.Agency, k.w.ID) || k.hasRecords()) {
+	if k.w.Filter().KeepsUpToDate() || k.w.Private == nil && (k.ReportsStates(k.w.Agency, k.w.ID) || k.hasRecords()) {
 		k.w.Ways = dir.ways(k.w.Entry())
 	}
 }

@@ -17,12 +17,12 @@ func (w *Wedding) Admits(owner facts.Owner) bool {
 	case w.Private != nil:
 		return w.Private.Includes(owner)
 	}
-	return w.identity().belongsTo(owner) || w.ParticipantOf(owner) != nil && w.hasParties(owner)
+	return w.identity().belongsTo(owner) || w.Participants.ParticipantOf(owner) != nil && w.hasParties(owner)
 }
 
 // AdmitsAuthor reports whether a statement's author may change the wedding, or still could when the statement was accepted.
 func (w *Wedding) AdmitsAuthor(s *facts.Statement) bool {
-	return w.Admits(s.Author) || w.RemovedSince(s.Author, s) && w.hasParties(s.Author)
+	return w.Admits(s.Author) || w.Participants.RemovedSince(s.Author, s) && w.hasParties(s.Author)
 }
 
 // venueVar is the usual variable of an Owner that is a venue.
@@ -65,7 +65,7 @@ func (w *Wedding) hasParties(owner facts.Owner) bool {
 		return true
 	}
 	all := parties{couple: w.identity(), agency: w.Agency}
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		all.participants = append(all.participants, p.Owner.String())
 	}
 	return all.include(owner)

@@ -32,7 +32,7 @@ func (w *Wedding) Assign(agency string) *event.FieldError {
 			return facts.InvalidField("agency", "%s has created the wedding, so it cannot move; export and import it instead", chosen)
 		}
 	}
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if own := event.AgencyOf(p.Owner); own != "" && own == w.Agency && own != agency {
 			return &event.FieldError{Field: "agency", Reason: fmt.Sprintf("the participant %q is a contact of %s; remove her first", p.ID, own)}
 		}
@@ -40,7 +40,7 @@ func (w *Wedding) Assign(agency string) *event.FieldError {
 	if w.Agency != "" && w.Agency != agency {
 		w.forgetCorrespondence()
 		w.Draft = editing.Draft{Saves: w.Draft.Saves + 1}
-		w.team().ForgetFormer(w.Agency)
+		w.Participants.ForgetFormer(w.Agency)
 		w.releaseIDs(w.Agency)
 	}
 	w.Agency = agency
@@ -57,7 +57,7 @@ func (w *Wedding) releaseIDs(agency string) {
 	w.CoupleIDs = slices.DeleteFunc(w.CoupleIDs, chosen)
 	w.Channels = slices.DeleteFunc(w.Channels, chosen)
 	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool { return chosen(r.Owner.Couple()) })
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		p.Channels = slices.DeleteFunc(p.Channels, chosen)
 	}
 }

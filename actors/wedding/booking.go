@@ -45,10 +45,10 @@ func (w *Wedding) interpretBooking(s *facts.Statement) *facts.Statement {
 // needsOwnName reports whether the cancellation of a booking that no participant has must be stored under its supplier's name. That
 // keeps it apart from a former supplier's, and lets a late confirmation find it; see adoptBookings.
 func (w *Wedding) needsOwnName(name string, owner facts.Owner, s *facts.Statement) bool {
-	if owner == nil || w.Private != nil || facts.NamesSupplier(name, owner) || w.team().HolderOf(name) != nil {
+	if owner == nil || w.Private != nil || facts.NamesSupplier(name, owner) || w.Participants.HolderOf(name) != nil {
 		return false
 	}
-	if w.ParticipantOf(owner) != nil {
+	if w.Participants.ParticipantOf(owner) != nil {
 		return w.Facts[name].Current().Value == facts.Cancelled
 	}
 	return w.Facts[name] == nil && !facts.BySupplier(s)
@@ -60,7 +60,7 @@ func (w *Wedding) bookingName(stated string, owner facts.Owner) string {
 	if owner == nil {
 		return w.onlyBookingName(stated)
 	}
-	if p := w.ParticipantOf(owner); p != nil {
+	if p := w.Participants.ParticipantOf(owner); p != nil {
 		owner = p.Owner
 	}
 	own := facts.BookingOf(stated, owner)
@@ -74,7 +74,7 @@ func (w *Wedding) bookingName(stated string, owner facts.Owner) string {
 // isOthersBooking reports whether another supplier has a booking, or has stated it and left.
 func (w *Wedding) isOthersBooking(name string, owner facts.Owner) bool {
 	author := facts.Owner(event.OwnerOfTenant(w.Facts[name].Current().Author))
-	held := slices.Contains(w.team().BookingsOf(owner), name)
+	held := slices.Contains(w.Participants.BookingsOf(owner), name)
 	return slices.ContainsFunc(w.Participants, func(p *team.Participant) bool {
 		stated := !held && p.Owner.Includes(author)
 		return !maps.Equal(p.Owner, owner) && (stated || slices.Contains(p.Bookings, name))
@@ -100,15 +100,15 @@ func (w *Wedding) onlyBookingName(stated string) string {
 func (w *Wedding) separateBooking(s *facts.Statement) {
 	name := facts.StatedBooking(s)
 	shared := facts.SharedName(name)
-	p := w.ParticipantOf(facts.BookedSupplier(s))
-	if shared == name || p == nil || !slices.Contains(w.team().BookingsOf(p.Owner), shared) {
+	p := w.Participants.ParticipantOf(facts.BookedSupplier(s))
+	if shared == name || p == nil || !slices.Contains(w.Participants.BookingsOf(p.Owner), shared) {
 		return
 	}
 	for _, c := range cmp.Or(w.Facts[shared], &facts.Fact{}).Claims {
-		w.facts().Add(name, c)
+		w.Facts.Add(name, c)
 	}
 	if w.Facts[name] != nil { // the wedding may have no room for it
-		w.team().RenameBooking(p.Owner, shared, name)
+		w.Participants.RenameBooking(p.Owner, shared, name)
 	}
 }
 
@@ -135,15 +135,15 @@ func (w *Wedding) bookedBy(s *facts.Statement) facts.Owner {
 // forgotten, because they date from before the supplier's return.
 func (w *Wedding) assignBooking(s *facts.Statement) {
 	name := facts.StatedBooking(s)
-	f, p := w.Facts[name], w.ParticipantOf(facts.BookedSupplier(s))
-	if f != nil && p != nil && !slices.Contains(w.team().BookingsOf(p.Owner), name) {
+	f, p := w.Facts[name], w.Participants.ParticipantOf(facts.BookedSupplier(s))
+	if f != nil && p != nil && !slices.Contains(w.Participants.BookingsOf(p.Owner), name) {
 		p.Bookings = append(p.Bookings, name)
 		if c := f.Current(); c.Stamp == s.Stamp && c.Value == facts.Cancelled {
 			f.Claims = slices.DeleteFunc(f.Claims, func(earlier facts.Claim) bool { return earlier != c && earlier.Value == facts.Cancelled })
 		}
 		w.adoptBookings(p, s.Stamp)
 	}
-	holder := w.team().HolderOf(name)
+	holder := w.Participants.HolderOf(name)
 	if holder != nil && !s.Approved { // the planner's decision about a conflict means only its own booking
 		w.deriveBookings(holder)
 	}
@@ -151,9 +151,9 @@ func (w *Wedding) assignBooking(s *facts.Statement) {
 
 // adoptBookings gives a participant the cancellations after a stamp that arrived while the supplier was not a participant.
 func (w *Wedding) adoptBookings(p *team.Participant, after event.Stamp) {
-	for _, name := range w.facts().Names() {
+	for _, name := range w.Facts.Names() {
 		own := facts.IsBooking(name) && facts.NamesSupplier(name, p.Owner)
-		if own && w.team().HolderOf(name) == nil && w.Facts[name].Current().Stamp.After(after) {
+		if own && w.Participants.HolderOf(name) == nil && w.Facts[name].Current().Stamp.After(after) {
 			p.Bookings = append(p.Bookings, name)
 		}
 	}
@@ -161,8 +161,8 @@ func (w *Wedding) adoptBookings(p *team.Participant, after event.Stamp) {
 
 // deriveBookings updates the cancellations that follow from a participant's other bookings. It leaves out those that are shared.
 func (w *Wedding) deriveBookings(p *team.Participant) {
-	own := collect.Filter(w.team().BookingsOf(p.Owner), func(name string) bool { return !w.isOthersBooking(name, p.Owner) })
-	w.facts().DeriveCancellations(p.Owner, own)
+	own := collect.Filter(w.Participants.BookingsOf(p.Owner), func(name string) bool { return !w.isOthersBooking(name, p.Owner) })
+	w.Facts.DeriveCancellations(p.Owner, own)
 }
 
 // alignBookings changes another stored wedding to use the names that its suppliers' bookings have here.
@@ -176,7 +176,7 @@ func (w *Wedding) alignBookings(other *Wedding) {
 	for _, p := range other.Participants {
 		for i, name := range p.Bookings {
 			aligned := w.bookingName(facts.SharedName(name), p.Owner)
-			if aligned == facts.SharedName(name) && !slices.Contains(w.team().BookingsOf(p.Owner), aligned) {
+			if aligned == facts.SharedName(name) && !slices.Contains(w.Participants.BookingsOf(p.Owner), aligned) {
 				aligned = name
 			}
 			if stored[name] != nil {
@@ -206,7 +206,7 @@ func (w *Wedding) dropouts() []*team.Participant {
 	if !slices.ContainsFunc(w.Participants, hasBookings) { // the usual case
 		return nil
 	}
-	return collect.Filter(w.team().FirstRoles(), w.snapshot().DroppedOut)
+	return collect.Filter(w.Participants.FirstRoles(), w.Snapshot().DroppedOut)
 }
 
 // noteDropouts marks the bookings that statements have cancelled for [Wedding.Alert]. before is the earlier result of dropouts.
@@ -217,7 +217,7 @@ func (w *Wedding) noteDropouts(before []*team.Participant, statements []*facts.S
 	}
 	for _, p := range w.dropouts() {
 		if !slices.Contains(before, p) {
-			w.Facts[w.snapshot().CancellationOf(p).Booking].Unreported = true
+			w.Facts[w.Snapshot().CancellationOf(p).Booking].Unreported = true
 		}
 	}
 }
@@ -225,11 +225,11 @@ func (w *Wedding) noteDropouts(before []*team.Participant, statements []*facts.S
 // bookingAlert returns the alert about a booking that is in doubt, or whose supplier has dropped out. Both have the form of a
 // conflict, which a node of an earlier release can publish too.
 func (w *Wedding) bookingAlert(name string, now time.Time) (messaging.Notice, bool) {
-	p := w.team().HolderOf(name)
-	if p == nil || w.Over(now) {
+	p := w.Participants.HolderOf(name)
+	if p == nil || w.Snapshot().Over(now) {
 		return messaging.Notice{}, false
 	}
-	if !w.snapshot().DroppedOut(p) {
+	if !w.Snapshot().DroppedOut(p) {
 		c, _ := w.conflict(name)
 		return messaging.Notice{Kind: messaging.NoticeConflict, Person: p.PersonKey(), Conflict: &c, At: now}, w.isBookingInDoubt(name)
 	}
@@ -240,10 +240,10 @@ func (w *Wedding) bookingAlert(name string, now time.Time) (messaging.Notice, bo
 // remove removes the participant with an ID, and reports whether there was one. A supplier who has read or acknowledged a cancellation
 // must answer again after a return, which no booking then shows.
 func (w *Wedding) remove(id string, now time.Time) bool {
-	if p := w.ParticipantByID(id); p != nil && w.People[p.PersonKey()] != nil {
+	if p := w.Participants.ParticipantByID(id); p != nil && w.People[p.PersonKey()] != nil {
 		person := w.People[p.PersonKey()]
 		acknowledged := func(name string) bool { return person.Values[name] == facts.Cancelled }
-		person.Outdated = person.Outdated || w.Withdrawn(p.Owner) || slices.ContainsFunc(w.team().BookingsOf(p.Owner), acknowledged)
+		person.Outdated = person.Outdated || w.Snapshot().Withdrawn(p.Owner) || slices.ContainsFunc(w.Participants.BookingsOf(p.Owner), acknowledged)
 	}
-	return w.team().Remove(id, now)
+	return w.Participants.Remove(id, now)
 }

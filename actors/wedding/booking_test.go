@@ -60,12 +60,12 @@ func (s *stage) wantAbsent(want ...string) {
 // wantPlanner checks the count and the findings of preflight, whether the wedding needs the planner, and the number of alerts.
 func (s *stage) wantPlanner(want string) {
 	s.t.Helper()
-	r := s.Readiness(s, func(string) string { return "" })
+	r := s.Checker().Readiness(s.Bind(s), func(string) string { return "" })
 	got := fmt.Sprintf("%d/%d", r.Confirmed, r.People)
 	for _, f := range r.Problems {
 		got += " " + f.Kind
 	}
-	if s.Entry().Attention && s.Attention(s, s.now) != nil {
+	if s.Entry().Attention && s.Checker().Attention(s.Bind(s), s.now) != nil {
 		got += ", needed"
 	}
 	for _, n := range s.Notices {
@@ -73,7 +73,7 @@ func (s *stage) wantPlanner(want string) {
 			got += ", alerted"
 		}
 	}
-	if counted := len(s.Attendees(s)); counted != r.People {
+	if counted := len(s.Checker().Attendees(s.Bind(s))); counted != r.People {
 		s.t.Errorf("analytics counts %d people, and preflight %d", counted, r.People)
 	}
 	if got != want {
@@ -115,15 +115,15 @@ func TestACancelledBookingNeedsThePlannerUnlessItIsHerOwnDecision(t *testing.T) 
 			s.book(byFlorist, "cancelled", "")
 			s.wantAbsent("florist")
 			s.wantPlanner(c.want)
-			got, calls := s.row("florist").Cancellation, s.CallTimes(s.ParticipantByID("florist"))
+			got, calls := s.row("florist").Cancellation, s.Snapshot().CallTimes(s.Participants.ParticipantByID("florist"))
 			if got.By != c.by || got.Source != c.source || !got.At.Equal(at) || calls != nil {
 				t.Errorf("the cancellation is %+v, and the call times are %q", got, calls)
 			}
 
-			s.Sent(s.Notified)
+			s.Queue().Sent(s.Notified)
 			s.deliver(s.book(byProduct, "confirmed", `"supplierId":"1"`), "email1")
 			s.wantState("florist", tracking.Delivered)
-			if s.Attention(s, s.now) != nil {
+			if s.Checker().Attention(s.Bind(s), s.now) != nil {
 				t.Error("the wedding still needs the planner")
 			}
 		})
@@ -181,10 +181,10 @@ func TestNobodyIsAlertedToADropoutFromACancelledOrPastWedding(t *testing.T) {
 	cancelled.state("wedding.cancelled", "{}")
 	past.now = ceremony.Add(week)
 	for _, s := range []*stage{cancelled, past} {
-		s.Sent(s.Notified)
+		s.Queue().Sent(s.Notified)
 		s.book(byFlorist, "cancelled", "")
-		if len(s.Notices) > 0 || s.Attention(s, s.now) != nil {
-			t.Errorf("the notices are %+v, and the findings %+v", s.Notices, s.Attention(s, s.now))
+		if len(s.Notices) > 0 || s.Checker().Attention(s.Bind(s), s.now) != nil {
+			t.Errorf("the notices are %+v, and the findings %+v", s.Notices, s.Checker().Attention(s.Bind(s), s.now))
 		}
 	}
 }
@@ -306,17 +306,17 @@ func TestAnEarlierCancellationIsMirroredAfterTheUpgrade(t *testing.T) {
 	s := duetStage(t)
 	wantReports := func(want int) {
 		t.Helper()
-		s.Sent(s.Notified)
-		if s.ReportStandings(s, s.now); len(s.Notices) != want {
+		s.Queue().Sent(s.Notified)
+		if s.ReportStates(s, s.now); len(s.Notices) != want {
 			t.Errorf("the notices are %+v, want %d", s.Notices, want)
 		}
 	}
 	wantReports(2)
 	s.book(byFlorist, "cancelled", "")
 	wantReports(1)
-	old := s.Mirror.Standings["florist"]
+	old := s.Reported.Standings["florist"]
 	old.State, old.Reason = "unconfirmed", ""
-	s.Mirror.Standings["florist"] = old
+	s.Reported.Standings["florist"] = old
 	wantReports(1)
 }
 
@@ -355,7 +355,7 @@ func TestACancellationNeedsThePlannerWhateverItsID(t *testing.T) {
 				s.answer(florist, false)
 				s.answer("supplierId=2", false)
 				if c.want == inDoubt {
-					s.Sent(s.Notified) // a cancellation that comes first has alerted the planner
+					s.Queue().Sent(s.Notified) // a cancellation that comes first has alerted the planner
 				}
 				s.wantPlanner(c.want)
 				s.book(byProduct, "confirmed", `"supplierId":"1","bookingId":"`+c.confirmed[0]+`"`)
@@ -375,7 +375,7 @@ func TestACancellationWithoutAnIDSparesASharedBooking(t *testing.T) {
 	}
 	s.book(byFlorist, "confirmed", "")
 	s.book(byFlorist, "cancelled", "")
-	if s.Attention(s, s.now) == nil {
+	if s.Checker().Attention(s.Bind(s), s.now) == nil {
 		t.Error("a new cancellation stays dismissed")
 	}
 }
@@ -415,12 +415,12 @@ func partlyCancelledStage(t *testing.T) *stage {
 	s := duetStage(t)
 	s.book(byProduct, "confirmed", `"supplierId":"1","bookingId":"arch"`)
 	s.book(byProduct, "confirmed", `"supplierId":"1","bookingId":"bouquet"`)
-	s.Sent(s.Notified)
+	s.Queue().Sent(s.Notified)
 	s.book(byFlorist, "cancelled", `"bookingId":"arch"`)
 	if len(s.Conflicts()) != 1 || len(s.Notices) != 1 {
 		t.Fatalf("the conflicts are %+v, and the notices %+v", s.Conflicts(), s.Notices)
 	}
-	s.Sent(s.Notified)
+	s.Queue().Sent(s.Notified)
 	return s
 }
 
@@ -492,7 +492,7 @@ func (events triple) outcome(added bool, order string) string {
 		e := said{kind: "booking." + events[i].status, payload: `"supplierId":"1","bookingId":"` + events[i].id + `"`}
 		w.Merge(merged, e.onDashboard("1", 10*i+1, 10*i))
 	}
-	if len(w.Active()) == 0 {
+	if len(w.Participants.Active()) == 0 {
 		return "no participant"
 	}
 	var bookings []string
@@ -500,7 +500,7 @@ func (events triple) outcome(added bool, order string) string {
 		bookings = append(bookings, b.ID+" "+b.Status)
 	}
 	slices.Sort(bookings)
-	return fmt.Sprintf("coming: %t, %s", !w.Withdrawn(byFlorist.author), strings.Join(bookings, ", "))
+	return fmt.Sprintf("coming: %t, %s", !w.Snapshot().Withdrawn(byFlorist.author), strings.Join(bookings, ", "))
 }
 
 func TestBookingsIgnoreTheOrderOfArrival(t *testing.T) {

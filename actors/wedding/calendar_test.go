@@ -48,7 +48,7 @@ func TestNoCalendarEntryIsLeftOver(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := sheetStage(t, saturday, rehearsal(-1))
 		edit := func(all items) {
-			if changes, err := s.EditItems(all, nil); err == nil { // the item or the florist may be gone
+			if changes, err := s.Schedule().EditItems(all, nil); err == nil { // the item or the florist may be gone
 				s.apply(changes, nil)
 			}
 		}

@@ -36,15 +36,15 @@ func (w *Wedding) DismissConflict(fact string) bool {
 }
 
 func (w *Wedding) conflict(name string) (facts.Conflict, bool) {
-	if p := w.team().HolderOf(name); p != nil {
-		if w.Withdrawn(p.Owner) { // the row shows the cancellation
+	if p := w.Participants.HolderOf(name); p != nil {
+		if w.Snapshot().Withdrawn(p.Owner) { // the row shows the cancellation
 			return facts.Conflict{}, false
 		}
-		if c, ok := w.snapshot().PartialCancellation(p, name); ok {
+		if c, ok := w.Snapshot().PartialCancellation(p, name); ok {
 			return c, true
 		}
 	}
-	c, ok := w.facts().Conflict(name, func() *facts.Conflict { return w.schedule().Clash }, runsheet.DescribePart)
+	c, ok := w.Facts.Conflict(name, func() *facts.Conflict { return w.Schedule().Clash }, runsheet.DescribePart)
 	isAuthor := func(p *team.Participant) bool {
 		return facts.ConflictAuthor(c) != "" && p.PersonKey() == facts.ConflictAuthor(c)
 	}
@@ -76,7 +76,7 @@ func (w *Wedding) Alert(now time.Time) (next time.Time) {
 			next = times.Earlier(cmp.Or(next, now.Add(time.Hour)), f.Alerts[0].Add(time.Hour))
 		default:
 			f.Unreported, f.Alerts = false, append(f.Alerts, now.UTC())
-			w.queue().Add(n)
+			w.Queue().Add(n)
 		}
 	}
 	return next
@@ -155,7 +155,7 @@ func (w *Wedding) OtherValues(c facts.Conflict) facts.Changes {
 		}
 	}
 	if c.Kind == facts.Overwritten {
-		for name, value := range w.history().TakenAlong(w.facts(), c) {
+		for name, value := range w.History.TakenAlong(w.Facts, c) {
 			set(name, value)
 		}
 	}

@@ -46,7 +46,7 @@ func (w *Wedding) passOn(statements []*facts.Statement, now time.Time) {
 func (w *Wedding) updateCouple(dir Directory, now time.Time) time.Time {
 	if !w.CoupleDue.IsZero() && !now.Before(w.CoupleDue) {
 		w.CoupleDue = time.Time{}
-		w.parts().messenger.UpdateCouple(w.directory(dir), now)
+		w.Messenger().UpdateCouple(w.Bind(dir), now)
 	}
 	return w.CoupleDue
 }

@@ -40,18 +40,18 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 	t.Parallel()
 	s := lateStage(t, 16)
 	s.join("dj", "2", "sms")
-	s.ParticipantByID("dj").Notify = new(false) // a delay is sent even so
+	s.Participants.ParticipantByID("dj").Notify = new(false) // a delay is sent even so
 	for _, minutes := range []int{10, 25} {
-		if sent := s.patch(s.RunLate(runsheet.Delay{Minutes: minutes, From: "dance"}, s.now)); len(sent)+len(s.updates(5)) > 0 {
+		if sent := s.patch(s.Schedule().RunLate(runsheet.Delay{Minutes: minutes, From: "dance"}, s.now)); len(sent)+len(s.updates(5)) > 0 {
 			t.Fatalf("a message is sent while the planner may still adjust the delay: %v %v", sent, s.Notices)
 		}
 	}
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "sms2" || all[0].Update.Occasion != event.Delayed {
 		t.Fatalf("the updates are %+v, want one SMS to the DJ", all)
 	}
-	s.write(s.updates(10)[0].To, s.Message(s.updates(10)[0], s.now).Content)
-	s.Sent(s.Notified)
-	s.patch(s.RunLate(runsheet.Delay{}, s.now))
+	s.write(s.updates(10)[0].To, s.Messenger().Message(s.updates(10)[0], s.now).Content)
+	s.Queue().Sent(s.Notified)
+	s.patch(s.Schedule().RunLate(runsheet.Delay{}, s.now))
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "sms2" {
 		t.Errorf("the updates after an undo are %+v, want another SMS, although her mail has the planned times", all)
 	}
@@ -60,7 +60,7 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 func TestEditDoesNotSwallowADelay(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, nil)
-	s.patch(s.RunLate(runsheet.Delay{Minutes: 20}, s.now))
+	s.patch(s.Schedule().RunLate(runsheet.Delay{Minutes: 20}, s.now))
 	s.edit(items{"dance": {Title: "First dance", Time: "21:00", Participants: only("dj")}})
 	if all := s.updates(10); len(all) != 1 || all[0].Person != florist || all[0].Update.Facts[0] != facts.Start {
 		t.Errorf("the updates are %+v, want the start for the florist", all)
@@ -71,7 +71,7 @@ func TestDelayDoesNotWaitForAReview(t *testing.T) {
 	t.Parallel()
 	s := lateStage(t, 16)
 	s.Recovery.Gap = &wedding.Gap{To: s.now}
-	s.patch(s.RunLate(runsheet.Delay{Minutes: 10, From: "dance"}, s.now))
+	s.patch(s.Schedule().RunLate(runsheet.Delay{Minutes: 10, From: "dance"}, s.now))
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "email2" {
 		t.Errorf("the delay sends %+v, want a message to the DJ", all)
 	}
@@ -87,10 +87,10 @@ func TestThePlannedStartAndTheDelayAreApart(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := sheetStage(t, saturday, items{"photos": {Title: "Photos", After: "ceremony", Offset: 60}})
-			s.patch(s.RunLate(runsheet.Delay{Minutes: 20}, noon))
+			s.patch(s.Schedule().RunLate(runsheet.Delay{Minutes: 20}, noon))
 			s.set(`{"start":"` + c.start + `"}`)
 			s.wantTimes(c.late)
-			s.patch(s.RunLate(runsheet.Delay{}, noon))
+			s.patch(s.Schedule().RunLate(runsheet.Delay{}, noon))
 			s.wantTimes(c.onTime)
 		})
 	}

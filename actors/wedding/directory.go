@@ -52,8 +52,8 @@ type boundDirectory struct {
 	dir Directory
 }
 
-// directory binds a directory to the wedding. It returns nil if dir is nil.
-func (w *Wedding) directory(dir Directory) messaging.Directory {
+// Bind binds a directory to the wedding. It returns nil if dir is nil.
+func (w *Wedding) Bind(dir Directory) messaging.Directory {
 	if dir == nil {
 		return nil
 	}

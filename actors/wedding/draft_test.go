@@ -13,17 +13,17 @@ import (
 // editDraft saves a change of the draft.
 func (s *stage) editDraft(change func(*editing.DraftEdit)) *editing.DraftView {
 	s.t.Helper()
-	e := s.ViewDraft().Edit()
+	e := s.Editor().ViewDraft().Edit()
 	change(&e)
-	d, err := s.EditDraft(e)
+	d, err := s.Editor().EditDraft(e)
 	s.must(err)
 	s.Draft.Replace(d, s.now)
-	return s.ViewDraft()
+	return s.Editor().ViewDraft()
 }
 
 func (s *stage) sendDraft() map[string]*event.WeddingSummary {
 	s.t.Helper()
-	return s.patch(s.DraftChanges(s.DraftRevision()))
+	return s.patch(s.Editor().DraftChanges(s.Editor().DraftRevision()))
 }
 
 func TestADraftChangesNothingUntilItIsSent(t *testing.T) {
@@ -42,7 +42,7 @@ func TestADraftChangesNothingUntilItIsSent(t *testing.T) {
 	s.sendDraft()
 	s.set(`{"start":"2027-06-12T16:00:00+02:00"}`)
 	s.wantTimes("arch 13:00, ceremony 16:00, photos 17:00")
-	if v := s.ViewDraft(); v.Unsent || len(v.Conflicts) > 0 {
+	if v := s.Editor().ViewDraft(); v.Unsent || len(v.Conflicts) > 0 {
 		t.Errorf("after sending, the draft is %+v", v)
 	}
 }

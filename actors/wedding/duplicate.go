@@ -22,14 +22,14 @@ import (
 // keeps its own values, even if those of the duplicate are newer.
 func (w *Wedding) AbsorbDuplicate(dir Directory, other *Wedding, now time.Time) {
 	other.adoptSheets()
-	other.parts().tracker.NoteShownPlace()
+	other.Tracker().NoteShownPlace()
 	w.absorbEntries(other) // while it still has its dates
 	w.noteReplaced(other)
 	other.closeJobs(dir, now)
-	w.recipients().OverruleSystems(other.recipients())
-	attending := w.schedule().NewAtCeremony(other.schedule())
-	w.schedule().SeparateItems(other.schedule())
-	w.facts().Overrule(other.facts())
+	w.Recipients.OverruleSystems(&other.Recipients)
+	attending := w.Schedule().NewAtCeremony(other.Schedule())
+	w.Schedule().SeparateItems(other.Schedule())
+	w.Facts.Overrule(other.Facts)
 	own := len(w.Channels)
 	w.Absorb(other, now)
 	w.Channels = slices.Concat(w.Channels[own:], w.Channels[:own]) // the last one decides the CoupleID
@@ -51,14 +51,14 @@ func (w *Wedding) addToCeremony(all []*team.Participant, now time.Time) {
 // a separate job under the duplicate's ID, unless it knows the supplier's work by a booking.
 func (w *Wedding) closeJobs(dir Directory, now time.Time) {
 	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool {
-		return n.Update != nil && n.Update.Removed == nil && !w.Peek(n.To).Personal
+		return n.Update != nil && n.Update.Removed == nil && !w.Recipients.Peek(n.To).Personal
 	})
-	for _, p := range w.team().FirstRoles() {
-		w.parts().messenger.CloseJobsOf(w.directory(dir), p, now)
+	for _, p := range w.Participants.FirstRoles() {
+		w.Messenger().CloseJobsOf(w.Bind(dir), p, now)
 	}
 	for _, n := range w.Notices {
-		if n.Update != nil && !w.Peek(n.To).Personal {
-			n.Update.Job = &messaging.DuplicateJob{Wedding: w.ID, Key: w.RecordKey(), Couple: w.CoupleID(), Start: w.Start().Text, Record: w.Records[n.To.Integration]}
+		if n.Update != nil && !w.Recipients.Peek(n.To).Personal {
+			n.Update.Job = &messaging.DuplicateJob{Wedding: w.ID, Key: w.RecordKey(), Couple: w.CoupleID(), Start: w.Facts.Start().Text, Record: w.Records[n.To.Integration]}
 		}
 	}
 }
@@ -73,8 +73,8 @@ func (w *Wedding) forgetDuplicates(unwanted func(id string) bool) {
 // NoteMisled flags the participants whom a duplicate is about to send away by being deleted. Nothing will record when they read that,
 // so only [Wedding.NoteTold] clears the flag.
 func (w *Wedding) NoteMisled(duplicate *Wedding, people []string) {
-	for _, p := range w.Active() {
-		hears := slices.ContainsFunc(duplicate.recipients().Reaching(p), func(r *tracking.Recipient) bool { return r.Personal })
+	for _, p := range w.Participants.Active() {
+		hears := slices.ContainsFunc(duplicate.Recipients.Reaching(p), func(r *tracking.Recipient) bool { return r.Personal })
 		if hears && slices.Contains(people, p.PersonKey()) {
 			p.Misled = duplicate.ID
 		}
@@ -83,19 +83,19 @@ func (w *Wedding) NoteMisled(duplicate *Wedding, people []string) {
 
 // Inherit notes what a duplicate has told some of the wedding's participants, before the duplicate is deleted. It changes the duplicate.
 func (w *Wedding) Inherit(duplicate *Wedding, people []string) {
-	duplicate.parts().tracker.NoteShownPlace()
+	duplicate.Tracker().NoteShownPlace()
 	told := *duplicate
-	told.Recipients = collect.Filter(duplicate.Recipients, func(r *tracking.Recipient) bool { return slices.Contains(people, w.PersonKey(r)) })
+	told.Recipients = collect.Filter(duplicate.Recipients, func(r *tracking.Recipient) bool { return slices.Contains(people, w.Tracker().PersonKey(r)) })
 	w.absorbEntries(&told)
 	w.inheritDigests(duplicate)
 	w.noteReplaced(duplicate)
 	for _, theirs := range told.Recipients {
-		p := w.ParticipantOf(theirs.Owner)
-		if there := duplicate.team().EntryOf(p.Owner); there != nil {
+		p := w.Participants.ParticipantOf(theirs.Owner)
+		if there := duplicate.Participants.EntryOf(p.Owner); there != nil {
 			p.Notify = cmp.Or(p.Notify, there.Notify)
 		}
-		duplicate.parts().tracker.SuspectAttempts(theirs) // their results will find no wedding
-		w.parts().messenger.InheritRecipient(theirs)
+		duplicate.Tracker().SuspectAttempts(theirs) // their results will find no wedding
+		w.Messenger().InheritRecipient(theirs)
 	}
 }
 
@@ -107,7 +107,7 @@ func (w *Wedding) Relinquish(people []string, now time.Time) {
 			continue
 		}
 		own := func(r *tracking.Recipient) bool { return r.Personal && p.Owner.Includes(r.Owner) }
-		w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return own(w.Peek(n.To)) })
+		w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return own(w.Recipients.Peek(n.To)) })
 		w.Recipients = slices.DeleteFunc(w.Recipients, own)
 		if person := w.People[key]; person != nil {
 			*person = answers.Person{Revoked: person.Revoked}

@@ -18,9 +18,9 @@ func TestMergeLeavesASuccessorsIDVacant(t *testing.T) {
 	own.now = own.now.Add(time.Second)
 	own.remove()
 	duplicate.ID = "duplicate"
-	duplicate.ParticipantByID("florist").Joined = own.now
+	duplicate.Participants.ParticipantByID("florist").Joined = own.now
 	own.AbsorbDuplicate(own, duplicate.Wedding, own.now)
-	if roles := own.ParticipantsOf(florist); len(roles) != 1 || roles[0].ID == "florist" {
+	if roles := own.Participants.ParticipantsOf(florist); len(roles) != 1 || roles[0].ID == "florist" {
 		t.Errorf("she has the roles %+v, want one with a new ID", roles)
 	}
 }
@@ -46,7 +46,7 @@ func TestPlainYesAfterADeletedDuplicateConfirmsNothing(t *testing.T) {
 	sayOK := func(text string) {
 		n.now = n.now.Add(time.Second)
 		yes := answers.Remark{Person: florist, Text: text, Via: "sms", At: n.now}
-		if err := n.Acknowledge(n.Version, answers.Answer{Via: "sms", At: n.now}, yes, n.methods["florist"][0].Address, n.now); err != nil {
+		if err := n.Reminder().Acknowledge(n.Version, answers.Answer{Via: "sms", At: n.now}, yes, n.methods["florist"][0].Address, n.now); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -60,7 +60,7 @@ func TestPlainYesAfterADeletedDuplicateConfirmsNothing(t *testing.T) {
 		t.Error("she does not get her link again")
 	}
 
-	n.NoteTold(florist, n.now)
+	n.Participants.NoteTold(florist, n.now)
 	sayOK("yes")
 	n.wantState("florist", tracking.StateConfirmed)
 }

@@ -67,22 +67,22 @@ func (w *Wedding) Entry() *Entry {
 		Aliases:   slices.Clone(w.Aliases),
 		Private:   w.Private.String(),
 		Couple:    w.Facts[facts.Couple].Current().Value,
-		Start:     w.Start().Text,
-		Cancelled: w.Status() == facts.Cancelled,
+		Start:     w.Facts.Start().Text,
+		Cancelled: w.Facts.Status() == facts.Cancelled,
 		Channels:  slices.Clone(w.Channels),
 		Ways:      w.Ways,
 		Agency:    w.Agency,
 	}
-	if place := w.facts().Value(facts.Place); place != "" {
+	if place := w.Facts.Value(facts.Place); place != "" {
 		e.Place = facts.Hash(place)
 	}
 	e.Settled = w.Recovery.settled()
 	e.LoopEnd = w.Loop.End()
-	e.Postponed = w.Postponed()
-	e.Unread = w.remarks().Unread()
+	e.Postponed = w.Facts.Postponed()
+	e.Unread = w.RemarkLog().Unread()
 	e.Attention = w.MayNeedPlanner()
 	e.Drafted = len(w.Draft.Values) > 0
-	e.SentAway = w.parts().tracker.SentAway()
+	e.SentAway = w.Tracker().SentAway()
 	e.Replaced = slices.Clone(w.Replaced)
 	e.Records, e.KeptKey = maps.Clone(w.Records), w.KeptKey
 	e.ContactRoles = w.ContactRoles
@@ -96,7 +96,7 @@ func (w *Wedding) Entry() *Entry {
 	if w.Sheets != nil {
 		e.Days = slices.Clone(w.Sheets.Days)
 	}
-	e.Former = collect.Map(w.facts().FormerStarts(), func(start event.Moment) string { return start.Format(time.DateOnly) })
+	e.Former = collect.Map(w.Facts.FormerStarts(), func(start event.Moment) string { return start.Format(time.DateOnly) })
 	due := w.wakeAt()
 	e.Planned, e.Early = w.Planned, len(w.Notices) > 0
 	if e.Early {
@@ -177,7 +177,7 @@ func (w *Wedding) MayNeedPlanner() bool {
 		}
 	}
 	for name, f := range w.Facts {
-		if w.facts().Proposed(name) || f.Current().Author != "" && facts.IsDecisive(name) {
+		if w.Facts.Proposed(name) || f.Current().Author != "" && facts.IsDecisive(name) {
 			return true
 		}
 	}
@@ -189,7 +189,7 @@ func (w *Wedding) MayNeedPlanner() bool {
 	troubled := func(r *tracking.Recipient) bool {
 		return tracking.HasRefusal(r) || r.Failures[facts.Start].Reason == record.ReasonReleased
 	}
-	guests, room := facts.ParseCount(w.facts().Value(facts.GuestCount)), facts.ParseCount(w.facts().Value(facts.Capacity))
+	guests, room := facts.ParseCount(w.Facts.Value(facts.GuestCount)), facts.ParseCount(w.Facts.Value(facts.Capacity))
 	if guests != nil && room != nil && *guests > *room {
 		return true
 	}

@@ -28,14 +28,14 @@ func Example() {
 		fmt.Println(invalid)
 		return
 	}
-	if err := w.Answer(florist.PersonKey(), w.Version, answers.Answer{Via: answers.ViaPhone, At: now}); err != nil {
+	if err := w.Book().Answer(florist.PersonKey(), w.Version, answers.Answer{Via: answers.ViaPhone, At: now}); err != nil {
 		fmt.Println(err)
 		return
 	}
-	fmt.Println("answered:", w.Question(florist.PersonKey(), now).Answer != nil)
+	fmt.Println("answered:", w.Book().Question(florist.PersonKey(), now).Answer != nil)
 
 	publish(2, `{"ceremonyTime": "2027-06-12T16:00:00+02:00"}`)
-	question := w.Question(florist.PersonKey(), now)
+	question := w.Book().Question(florist.PersonKey(), now)
 	fmt.Println("answered:", question.Answer != nil)
 	for _, c := range question.Changes {
 		fmt.Println(c.Fact, "has changed from", c.Previous, "to", c.Value)

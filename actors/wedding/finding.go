@@ -46,10 +46,10 @@ func (w *Wedding) factFindings() (all []readiness.Finding) {
 
 // authorOf returns the name of a conflict's participant, or else the source.
 func (w *Wedding) authorOf(c facts.Conflict, source string) string {
-	if p := w.ParticipantByID(c.Participant); p != nil && cancelsBooking(c) {
+	if p := w.Participants.ParticipantByID(c.Participant); p != nil && cancelsBooking(c) {
 		return cmp.Or(p.Name, p.ID)
 	}
-	if roles := w.ParticipantsOf(facts.ConflictAuthor(c)); len(roles) > 0 {
+	if roles := w.Participants.ParticipantsOf(facts.ConflictAuthor(c)); len(roles) > 0 {
 		return cmp.Or(roles[0].Name, roles[0].ID)
 	}
 	return cmp.Or(c.Participant, source)
@@ -60,7 +60,7 @@ func (w *Wedding) scheduleFindings() []readiness.Finding {
 	if w.Facts[facts.Schedule] == nil {
 		return nil
 	}
-	return collect.Map(w.schedule().Warnings(nil, w.exemptions()), func(warning runsheet.ScheduleWarning) readiness.Finding {
+	return collect.Map(w.Schedule().Warnings(nil, w.exemptions()), func(warning runsheet.ScheduleWarning) readiness.Finding {
 		f := readiness.Finding{Kind: readiness.FindingSchedule, Subject: facts.Schedule, Detail: warning.Message, Warning: warning.ID}
 		switch {
 		case warning.Kind == runsheet.WarningUnfilled:

@@ -47,8 +47,8 @@ func (w *Wedding) Matches(dir Directory, who *event.DataSubject) (all []Match) {
 		}
 	}
 	for _, r := range w.Recipients {
-		if key := w.PersonKey(r); key != "" && !listed(key) && who.In(contactOf(dir, r)) {
-			all = append(all, Match{Key: key, IDs: []string{w.Pseudonym(key)}})
+		if key := w.Tracker().PersonKey(r); key != "" && !listed(key) && who.In(contactOf(dir, r)) {
+			all = append(all, Match{Key: key, IDs: []string{w.Signer().Pseudonym(key)}})
 		}
 	}
 	return all
@@ -68,10 +68,10 @@ func (w *Wedding) match(dir Directory, who *event.DataSubject, owner facts.Owner
 	}
 	for _, r := range w.Recipients {
 		if r.Personal && owner.Includes(r.Owner) {
-			add(contactOf(dir, r), len(r.Holds) > 0) // a mistyped address is no colleague
+			add(contactOf(dir, r), len(r.Delivered) > 0) // a mistyped address is no colleague
 		}
 	}
-	for _, p := range w.team().RolesEver(m.Key) {
+	for _, p := range w.Participants.RolesEver(m.Key) {
 		for _, method := range dir.Methods(w, p) {
 			add(method.Contact, method.Kind != tracking.KindSystem)
 		}
@@ -86,7 +86,7 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 	s := scrubber{wedding: facts.PublicID(w.ID)}
 	for _, m := range w.Matches(dir, who) {
 		before, alone, revoked := len(s.found), len(m.Colleagues) == 0, []uint64{0}
-		for _, p := range w.team().RolesEver(m.Key) {
+		for _, p := range w.Participants.RolesEver(m.Key) {
 			if p.Name != "" && s.note("name", p.Name) {
 				p.Name = ""
 			}
@@ -107,7 +107,7 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 			return theirs(n.Remark) || n.Person == m.Key && theirAnswer(n.Answer)
 		})
 		w.Recipients = slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool {
-			if w.PersonKey(r) != m.Key || !who.In(contactOf(dir, r)) {
+			if w.Tracker().PersonKey(r) != m.Key || !who.In(contactOf(dir, r)) {
 				return false
 			}
 			revoked = append(revoked, answers.MailboxTag(r.To))
@@ -122,7 +122,7 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 		if !slices.ContainsFunc(w.Participants, func(p *team.Participant) bool { return p.PersonKey() == m.Key }) {
 			delete(w.People, m.Key) // the links have ended with the recipient
 		} else if len(s.found) > before {
-			w.people().RevokeLinks(m.Key, revoked...)
+			w.People.RevokeLinks(m.Key, revoked...)
 		}
 	}
 	return s.found

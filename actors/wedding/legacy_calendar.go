@@ -57,7 +57,7 @@ func (w *Wedding) Import(now time.Time, e *CalendarEntry) {
 		}
 	}
 	w.Merge(now, s)
-	if p := w.team().EntryOf(w.Private); w.Private != nil && p != nil {
+	if p := w.Participants.EntryOf(w.Private); w.Private != nil && p != nil {
 		p.Channels = slices.DeleteFunc(p.Channels, func(channel string) bool { return channel == "" })
 	}
 }
@@ -76,7 +76,7 @@ func (w *Wedding) OnlyImported() bool {
 // StatusStated reports whether an event has stated the wedding's status, or that of one of a participant's bookings.
 // For any other owner, every booking counts.
 func (w *Wedding) StatusStated(owner facts.Owner) bool {
-	p := w.ParticipantOf(owner)
+	p := w.Participants.ParticipantOf(owner)
 	for name, f := range w.Facts {
 		ownBooking := facts.IsBooking(name) && (p == nil || slices.Contains(p.Bookings, name))
 		if f.Current().Value != "" && (name == facts.Status || ownBooking) {

@@ -275,9 +275,9 @@ func (w *Wedding) removeEvents(r *Repair) {
 		to.Pending = slices.DeleteFunc(to.Pending, func(p *tracking.Pending) bool { return foreign(p.Stamp) })
 		maps.DeleteFunc(to.Failures, func(_ string, f tracking.Failure) bool { return foreign(f.Stamp) })
 		maps.DeleteFunc(to.Owed, func(name string, delivered facts.DeliveredValue) bool {
-			return foreign(delivered.Stamp) || foreign(to.Holds[name].Stamp)
+			return foreign(delivered.Stamp) || foreign(to.Delivered[name].Stamp)
 		})
-		maps.DeleteFunc(to.Holds, func(_ string, delivered facts.DeliveredValue) bool { return foreign(delivered.Stamp) })
-		return len(to.Holds)+len(to.Pending)+len(to.Failures) == 0 && w.ParticipantOf(to.Owner) == nil
+		maps.DeleteFunc(to.Delivered, func(_ string, delivered facts.DeliveredValue) bool { return foreign(delivered.Stamp) })
+		return len(to.Delivered)+len(to.Pending)+len(to.Failures) == 0 && w.Participants.ParticipantOf(to.Owner) == nil
 	})
 }

@@ -25,7 +25,7 @@ func (w *Wedding) ExtendedList(statements ...*facts.Statement) (facts.Claim, boo
 			return f.Name == facts.Schedule && f.Stamp.After(whole.Stamp)
 		})
 	}
-	return whole, slices.ContainsFunc(statements, extends) || slices.ContainsFunc(w.facts().ScheduleParts(), facts.IsList)
+	return whole, slices.ContainsFunc(statements, extends) || slices.ContainsFunc(w.Facts.ScheduleParts(), facts.IsList)
 }
 
 // ScopeOfOldList returns the scope of the whole schedule if release 1.2 has stored it and it was delivered to one supplier
@@ -37,7 +37,7 @@ func (w *Wedding) ScopeOfOldList() string {
 	}
 	var scopes []string
 	for _, r := range w.Recipients {
-		delivered := r.Holds[facts.Schedule].Stamp
+		delivered := r.Delivered[facts.Schedule].Stamp
 		switch {
 		case !facts.SamePublish(delivered, published):
 		case delivered != published: // a copy on another channel
@@ -56,28 +56,28 @@ func (w *Wedding) ScopeOfOldList() string {
 // been published before. Their items do not change, so their confirmations still count.
 func (w *Wedding) ScopeList(scope string, now time.Time) {
 	w.adoptSheets()
-	whole, inEffect := w.Facts[facts.Schedule].Current(), w.facts().ScheduleParts()
+	whole, inEffect := w.Facts[facts.Schedule].Current(), w.Facts.ScheduleParts()
 	scopes := collect.AppendNew(w.earlierHolders(whole), scope)
 	unchanged := map[string]string{} // the value of the schedule of each supplier without a newer list
 	for _, key := range scopes {
 		if !slices.Contains(inEffect, facts.ListPrefix+key) {
-			unchanged[key] = w.snapshot().ScheduleFor(key)
+			unchanged[key] = w.Snapshot().ScheduleFor(key)
 		}
 	}
 	maps.DeleteFunc(w.Facts, func(name string, _ *facts.Fact) bool { return facts.IsList(name) && !slices.Contains(inEffect, name) })
 	w.Facts[facts.Schedule].Claims = nil
 	for _, key := range scopes {
-		w.facts().Add(facts.ListPrefix+key, whole)
+		w.Facts.Add(facts.ListPrefix+key, whole)
 	}
-	w.noteChanges(w.facts().Values(), now)
+	w.noteChanges(w.Facts.Values(), now)
 	w.renameSchedules(func(key, value string) bool { return value != "" && value == unchanged[key] })
 }
 
 // earlierHolders returns the scopes of the suppliers who have the whole schedule from an earlier event than its own.
 func (w *Wedding) earlierHolders(whole facts.Claim) (scopes []string) {
 	for _, r := range w.Recipients {
-		earlier := whole.Stamp.After(r.Holds[facts.Schedule].Stamp)
-		if scope := r.Owner.Scope(); scope != "" && earlier && w.Holding(r, facts.Schedule) {
+		earlier := whole.Stamp.After(r.Delivered[facts.Schedule].Stamp)
+		if scope := r.Owner.Scope(); scope != "" && earlier && w.Tracker().HasCurrent(r, facts.Schedule) {
 			scopes = collect.AppendNew(scopes, scope)
 		}
 	}
@@ -86,10 +86,10 @@ func (w *Wedding) earlierHolders(whole facts.Claim) (scopes []string) {
 
 // adoptSheets gives people their own values in a stored wedding from an earlier release, where they have the hash of the whole list.
 func (w *Wedding) adoptSheets() {
-	if w.Sheets != nil || !w.facts().Stated(facts.Schedule) {
+	if w.Sheets != nil || !w.Facts.Stated(facts.Schedule) {
 		return
 	}
-	whole, since := facts.CompactValue(facts.Schedule, w.facts().Value(facts.Schedule)), uint64(0)
+	whole, since := facts.CompactValue(facts.Schedule, w.Facts.Value(facts.Schedule)), uint64(0)
 	for _, c := range w.History {
 		if c.Fact == facts.Schedule {
 			since = c.Version
@@ -102,14 +102,14 @@ func (w *Wedding) adoptSheets() {
 // renameSchedules gives people their current value of the schedule in place of another that stands for the same items.
 func (w *Wedding) renameSchedules(sameItems func(person, value string) bool) {
 	for _, r := range w.Recipients {
-		if delivered, ok := r.Holds[facts.Schedule]; ok && r.Personal && sameItems(w.PersonKey(r), delivered.Value) {
-			delivered.Value = w.snapshot().ScheduleFor(w.PersonKey(r))
-			r.Holds[facts.Schedule] = delivered
+		if delivered, ok := r.Delivered[facts.Schedule]; ok && r.Personal && sameItems(w.Tracker().PersonKey(r), delivered.Value) {
+			delivered.Value = w.Snapshot().ScheduleFor(w.Tracker().PersonKey(r))
+			r.Delivered[facts.Schedule] = delivered
 		}
 	}
 	for key, p := range w.People {
 		if value, ok := p.Values[facts.Schedule]; ok && sameItems(key, value) {
-			p.Values[facts.Schedule] = w.snapshot().ScheduleFor(key)
+			p.Values[facts.Schedule] = w.Snapshot().ScheduleFor(key)
 		}
 	}
 }

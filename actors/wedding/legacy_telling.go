@@ -39,21 +39,21 @@ func (w *Wedding) mayHaveLeftOut() bool {
 	if w.Telling || w.Private != nil {
 		return false
 	}
-	unknown := func(p *team.Participant) bool { return p.Notify == nil && len(w.recipients().Reaching(p)) == 0 }
-	return slices.ContainsFunc(w.Active(), unknown) || slices.ContainsFunc(w.Recipients, w.isBehind)
+	unknown := func(p *team.Participant) bool { return p.Notify == nil && len(w.Recipients.Reaching(p)) == 0 }
+	return slices.ContainsFunc(w.Participants.Active(), unknown) || slices.ContainsFunc(w.Recipients, w.isBehind)
 }
 
 // isBehind reports whether a participant's or the couple's recipient has not been sent a value that it needs.
 func (w *Wedding) isBehind(r *tracking.Recipient) bool {
-	if w.ParticipantOf(r.Owner) == nil && r.Owner.Couple() == "" {
+	if w.Participants.ParticipantOf(r.Owner) == nil && r.Owner.Couple() == "" {
 		return false
 	}
-	tracker := w.parts().tracker
+	tracker := w.Tracker()
 	b := tracker.BriefAt(r)
-	return slices.ContainsFunc(w.facts().Names(), func(name string) bool {
-		known := r.Holds[name].Value
+	return slices.ContainsFunc(w.Facts.Names(), func(name string) bool {
+		known := r.Delivered[name].Value
 		essential := facts.IsStart(name) || facts.DecidesNeed(name) || name == facts.Place || name == facts.End
 		state, _ := tracker.FactState(b, []*tracking.Recipient{r}, name)
-		return state == tracking.NotNotified && (known != "" || essential) && w.snapshot().Concerns(b.Roles, name, known)
+		return state == tracking.NotNotified && (known != "" || essential) && w.Snapshot().Concerns(b.Roles, name, known)
 	})
 }

@@ -39,10 +39,10 @@ func TestASuppliersOtherTimeNeedsThePlanner(t *testing.T) {
 	if len(all) != 1 || all[0].Value != "Dinner, 19:00" || all[0].OtherValue != "Dinner, 17:00" || all[0].OtherSource != "api:supplierId=2" {
 		t.Errorf("the conflicts are %+v", all)
 	}
-	if r := s.Attention(s, s.now); r == nil || !strings.Contains(r.Problems[0].Detail, "Dinner, 17:00") || !s.MayNeedPlanner() {
+	if r := s.Checker().Attention(s.Bind(s), s.now); r == nil || !strings.Contains(r.Problems[0].Detail, "Dinner, 17:00") || !s.MayNeedPlanner() {
 		t.Errorf("the planner is shown %+v", r)
 	}
-	if s.DismissConflict(facts.Schedule); s.Attention(s, s.now) != nil || s.MayNeedPlanner() {
+	if s.DismissConflict(facts.Schedule); s.Checker().Attention(s.Bind(s), s.now) != nil || s.MayNeedPlanner() {
 		t.Error("the dismissed conflict still needs the planner")
 	}
 }
@@ -69,7 +69,7 @@ func TestSuppliersListsAreSeparate(t *testing.T) {
 			sheets := map[string]string{florist: "09:00 Set-up, 15:00 Ceremony, 22:00 Pick-up, ", dj: "13:30 Set-up, 15:00 Ceremony, "}
 			for key, want := range sheets {
 				var got strings.Builder
-				for _, l := range s.CallSheet(key).Lines {
+				for _, l := range s.Snapshot().CallSheet(key).Lines {
 					got.WriteString(l.Start[11:16] + " " + l.Title + ", ")
 				}
 				if got.String() != want {
@@ -77,13 +77,13 @@ func TestSuppliersListsAreSeparate(t *testing.T) {
 				}
 			}
 			s.wantState("florist", tracking.StateConfirmed)
-			s.must(s.AskAgain(s, "dj", s.now))
+			s.must(s.Reminder().AskAgain(s.Bind(s), "dj", s.now))
 			s.runUntil(s.now)
 			s.answer(dj, false)
 			s.listFrom("1", strings.Replace(flowers, "22:00", "23:00", 1))
 			s.wantState("dj", tracking.StateConfirmed)
 			s.set(`{"start":"2027-06-12T16:00:00+02:00"}`)
-			if s.Question(florist, s.now).Answer != nil {
+			if s.Book().Question(florist, s.now).Answer != nil {
 				t.Error("the ceremony no longer concerns the florist")
 			}
 		})
@@ -98,7 +98,7 @@ func TestEarlierStoredWeddingStaysConfirmed(t *testing.T) {
 	s.must(err)
 	s.Wedding, s.seq, s.now = nil, 10, s.now.AddDate(0, 0, 1)
 	s.must(event.Decode(record, &s.Wedding))
-	s.Obey(s)
+	s.SetPolicy(s)
 	s.wantState("florist", tracking.StateConfirmed)
 	s.wantState("dj", tracking.StateConfirmed)
 	s.wantTimes("ceremony 15:00, dinner 19:00")
@@ -152,7 +152,7 @@ func checkAnyList(t *testing.T, list string, bySupplier bool) {
 		}
 		seen[item.ID] = true
 	}
-	s.Question(dj, s.now)
+	s.Book().Question(dj, s.now)
 	if want := outcome(t, s.Wedding); outcome(t, stored(t, s.Wedding)) != want { // outcome requires valid JSON
 		t.Errorf("saving changed %s", want)
 	}
@@ -180,7 +180,7 @@ func TestEditsAfterAListDoNotBringItsEntriesBack(t *testing.T) {
 
 	s.edit(items{"truck": {Title: "Ceremony flowers", Time: "10:00"}, "gear": {Title: "Load-in", Time: "12:00", Participants: only("dj")}})
 	s.wantTimes("van 09:00, truck 10:00, gear 12:00, ceremony 15:00")
-	_, err := s.EditItems(items{"cermony": {Title: "Ceremony", Time: "16:00"}}, nil)
+	_, err := s.Schedule().EditItems(items{"cermony": {Title: "Ceremony", Time: "16:00"}}, nil)
 	factstest.WantFieldError(t, err, "items.cermony.title", "use that id")
 }
 
@@ -188,13 +188,13 @@ func TestSuppliersOwnListSetsTheCallTime(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, items{"dance": {Title: "First dance", Time: "21:30", Participants: only("dj")}})
 	s.listFrom("2", `["14:00 Sound check"]`)
-	if call := s.CallSheet("supplierId=2").Call; call != "2027-06-12T14:00:00+02:00" {
+	if call := s.Snapshot().CallSheet("supplierId=2").Call; call != "2027-06-12T14:00:00+02:00" {
 		t.Errorf("his call time is %s, want that of the sound check", call)
 	}
-	lines := s.Question("supplierId=2", s.now).Sheet.Lines
+	lines := s.Book().Question("supplierId=2", s.now).Sheet.Lines
 	s.answer("supplierId=2", false)
 	s.set(`{"schedule":["21:30 First dance"]}`)
-	after := s.Question("supplierId=2", s.now).Sheet.Lines
+	after := s.Book().Question("supplierId=2", s.now).Sheet.Lines
 	if after[len(after)-1].Title != lines[0].Title || after[len(after)-1].Change != event.LineRemoved {
 		t.Errorf("after the planner's list, his lines are %+v; want the sound check removed", after)
 	}

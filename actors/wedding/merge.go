@@ -43,10 +43,10 @@ func (w *Wedding) Absorb(other *Wedding, now time.Time) {
 func (w *Wedding) absorbFacts(other *Wedding) {
 	for _, name := range slices.Sorted(maps.Keys(other.Facts)) { // the end precedes the start, whose trimming depends on it
 		for _, c := range other.Facts[name].Claims {
-			w.facts().Add(name, c)
+			w.Facts.Add(name, c)
 		}
 		if c := other.Facts[name].Dissent; c != nil {
-			w.facts().Dispute(name, *c)
+			w.Facts.Dispute(name, *c)
 		}
 	}
 	for name, c := range other.Problems {
@@ -58,7 +58,7 @@ func (w *Wedding) absorbFacts(other *Wedding) {
 func (w *Wedding) absorbAnswers(other *Wedding) {
 	w.Secrets = append(w.Secrets, other.Secrets...)
 	for key, p := range other.People {
-		own := w.people().Ensure(key)
+		own := w.People.Ensure(key)
 		revoked := answers.MergeRevocations(own.Revoked, p.Revoked)
 		if own.Answer == nil || p.Answer != nil && p.Answer.At.After(own.Answer.At) {
 			*own = *p
@@ -67,7 +67,7 @@ func (w *Wedding) absorbAnswers(other *Wedding) {
 	}
 	for _, r := range other.Remarks {
 		r.Version = 0 // the weddings count their versions separately
-		w.remarks().Add(r)
+		w.RemarkLog().Add(r)
 	}
 }
 
@@ -76,16 +76,16 @@ func (w *Wedding) absorbDeliveries(other *Wedding) {
 	w.inheritDigests(other)
 	w.Notified = max(w.Notified, other.Notified) // a pending message's key has the number of its notice, and must stay unique
 	for _, n := range other.Notices {
-		tracking.RekeyUpdate(other.Peek(n.To), messaging.UpdateKey(n.Number), messaging.UpdateKey(w.Notified+1))
-		w.queue().Add(n)
+		tracking.RekeyUpdate(other.Recipients.Peek(n.To), messaging.UpdateKey(n.Number), messaging.UpdateKey(w.Notified+1))
+		w.Queue().Add(n)
 	}
 	for _, theirs := range other.Recipients {
 		if !theirs.Personal {
-			w.recipients().Absorb(theirs)
+			w.Recipients.Absorb(theirs)
 			continue
 		}
 		tracking.DoubtAttempts(theirs) // the other wedding's actor may have started an attempt
-		r := w.parts().messenger.InheritRecipient(theirs)
+		r := w.Messenger().InheritRecipient(theirs)
 		r.Finished = max(r.Finished, theirs.Finished)
 		r.Pending = append(r.Pending, theirs.Pending...)
 	}
@@ -97,11 +97,11 @@ func (w *Wedding) absorbEntries(other *Wedding) {
 		if !r.Personal {
 			continue
 		}
-		key := other.PersonKey(r)
-		if p := other.team().EverIncluding(r.Owner); p != nil {
+		key := other.Tracker().PersonKey(r)
+		if p := other.Participants.EverIncluding(r.Owner); p != nil {
 			key = p.PersonKey() // the removal may not have arrived
 		}
-		for _, e := range other.snapshot().Brief(key).Entries() {
+		for _, e := range other.Snapshot().Brief(key).Entries() {
 			if e.Wedding == w.calendarID() { // a private wedding has the entries of the shared one
 				continue
 			}

@@ -18,11 +18,11 @@ func (w *Wedding) absorbTeam(other *Wedding, now time.Time) {
 	ids := map[string]string{}
 	for _, p := range other.Participants {
 		old := p.ID
-		if same := w.ParticipantOf(p.Owner); same != nil && len(same.Channels)+len(p.Channels) > 0 {
+		if same := w.Participants.ParticipantOf(p.Owner); same != nil && len(same.Channels)+len(p.Channels) > 0 {
 			w.keepDefaultChannel(same)
 			w.keepDefaultChannel(p)
 		}
-		if !w.team().Absorb(own, p) && p.Removed.IsZero() {
+		if !w.Participants.Absorb(own, p) && p.Removed.IsZero() {
 			w.NoteSurplus(limitParticipants, p.ID, &facts.Statement{Stamp: facts.StampAt(now), Source: "api"})
 		}
 		if p.Removed.IsZero() || ids[old] == "" { // a replacement has taken over the items

@@ -229,8 +229,8 @@ func TestStoredWeddingIsBounded(t *testing.T) {
 	if len(w.Facts) > 103 || len(w.Facts[facts.Start].Claims) > 16 || len(w.History) > 24 {
 		t.Errorf("%d facts, %d starts and %d changes", len(w.Facts), len(w.Facts[facts.Start].Claims), len(w.History))
 	}
-	if w.Location() != "Barn" || w.End().Sub(w.Start().Time) != 7*time.Hour {
-		t.Errorf("the wedding is at %q from %s to %s", w.Location(), w.Start().Text, w.End().Text)
+	if w.Facts.Location() != "Barn" || w.Facts.End().Sub(w.Facts.Start().Time) != 7*time.Hour {
+		t.Errorf("the wedding is at %q from %s to %s", w.Facts.Location(), w.Facts.Start().Text, w.Facts.End().Text)
 	}
 }
 
@@ -260,7 +260,7 @@ func TestAbsorbKeepsWhatIsOwed(t *testing.T) {
 	own.seq, own.now = other.seq, other.now
 	own.deliver(own.state("timeline.updated", `{"room":"Loft"}`), "system1")
 	own.Absorb(other.Wedding, own.now)
-	if got := own.Corrections(own.Peek(tracking.Address{Integration: "system1"}), nil); len(got) != 1 || got[0].Stamp.Seq != 2 {
+	if got := own.Tracker().Corrections(own.Recipients.Peek(tracking.Address{Integration: "system1"}), nil); len(got) != 1 || got[0].Stamp.Seq != 2 {
 		t.Errorf("corrections %+v, want event 2", got)
 	}
 }

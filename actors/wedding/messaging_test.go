@@ -30,8 +30,8 @@ func newNight(t *testing.T, kinds ...string) *night {
 	t.Helper()
 	n := &night{stage: newStage(t, 300*24*time.Hour, kinds...)}
 	n.methods["florist"][0].Preferred = len(kinds) > 1
-	n.ParticipantByID("florist").Notify = new(true)
-	n.Obey(n.stage)
+	n.Participants.ParticipantByID("florist").Notify = new(true)
+	n.SetPolicy(n.stage)
 	n.change("start", saturday)
 	n.change("place", "Mill")
 	n.morning()
@@ -54,9 +54,9 @@ func (n *night) publish(changes facts.Changes, err error) {
 }
 
 func (n *night) remove() {
-	roster := n.Roster()
+	roster := n.Participants.Roster()
 	n.RemoveParticipant("florist", n.now)
-	n.TellRemoved(n.stage, roster, nil, n.now)
+	n.Messenger().TellRemoved(n.Bind(n.stage), roster, nil, n.now)
 	n.wake()
 }
 
@@ -64,10 +64,10 @@ func (n *night) wake() {
 	n.BringUpToDate(n, n.now.Add(time.Minute))
 	for _, notice := range n.Notices {
 		if notice.Update != nil {
-			n.pending = append(n.pending, pendingMessage{notice.To, n.Message(notice, n.now).Content})
+			n.pending = append(n.pending, pendingMessage{notice.To, n.Messenger().Message(notice, n.now).Content})
 		}
 	}
-	n.Sent(n.Notified)
+	n.Queue().Sent(n.Notified)
 }
 
 // morning sends all that is due. It describes each message, as in "email1 change place Mill>Barn".
@@ -104,7 +104,7 @@ func TestMessageWaitsWhileCancelled(t *testing.T) {
 	n.change("status", facts.Cancelled)
 	n.want(tracking.Delivered, "email1 change status planned>cancelled")
 	n.answer(florist, false)
-	n.publish(n.EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")}}, nil))
+	n.publish(n.Schedule().EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")}}, nil))
 	n.want(tracking.StateConfirmed)
 	n.change("status", facts.Planned)
 	n.want(tracking.Delivered, "email1 change place Mill>Barn schedule status cancelled>planned")
@@ -140,9 +140,9 @@ func TestMessageWithdrawsTheEntryOfAnothersCeremony(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
 	n.join("dj", "2")
-	n.publish(n.EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Day: -1, Participants: only("florist")}}, nil))
+	n.publish(n.Schedule().EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Day: -1, Participants: only("florist")}}, nil))
 	n.want(tracking.Delivered, "email1 change schedule")
-	n.publish(n.EditItems(items{"ceremony": {Title: "Ceremony", Participants: only("dj")}}, nil))
+	n.publish(n.Schedule().EditItems(items{"ceremony": {Title: "Ceremony", Participants: only("dj")}}, nil))
 	n.want(tracking.Delivered, "email1 calendar")
 }
 
@@ -189,7 +189,7 @@ func TestRefusedInvitationIsTriedAgainAfterACrash(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email", "sms")
 	n.change("status", facts.Cancelled)
-	n.Doubt()
+	n.Recipients.Doubt()
 	n.refuse()
 	n.want(tracking.Delivered, "sms1 change status")
 	n.now = n.now.Add(time.Hour)
@@ -203,7 +203,7 @@ func TestRestartRepeatsNothingForAMessageThatWasPassed(t *testing.T) {
 	n.change("place", "Hall")
 	n.write(n.pending[1].to, n.pending[1].content)
 	n.pending = n.pending[:1]
-	n.Doubt()
+	n.Recipients.Doubt()
 	n.want(tracking.Delivered)
 }
 
@@ -214,7 +214,7 @@ func TestRepeatedNameIsNoReasonForAMessage(t *testing.T) {
 	n.change("start", "2027-07-03T15:00:00+02:00") // its event repeats the name
 	n.change("place", "Barn")
 	n.write(n.pending[1].to, n.pending[1].content)
-	delete(n.Peek(n.pending[0].to).Holds, facts.Couple) // as at a corrected address
+	delete(n.Recipients.Peek(n.pending[0].to).Delivered, facts.Couple) // as at a corrected address
 	n.pending = n.pending[:1]
 	n.want(tracking.Delivered)
 }
@@ -239,8 +239,8 @@ func TestReminderBringsANewMailboxItsInvitation(t *testing.T) {
 	n.publish(facts.Changes{"guestCount": []byte("80")}, nil)
 	n.morning()
 	to := tracking.Address{Integration: "email1"}
-	content := n.Message(messaging.Notice{Kind: messaging.NoticeReminder, Person: florist, To: n.methods["florist"][0].Address}, n.now).Content
-	l := n.Letter([]tracking.Address{to}, content, messaging.PendingMessage{Owner: facts.Owner{"supplierId": "1"}, Reminder: n.now}, n.now)
+	content := n.Messenger().Message(messaging.Notice{Kind: messaging.NoticeReminder, Person: florist, To: n.methods["florist"][0].Address}, n.now).Content
+	l := n.Messenger().Content([]tracking.Address{to}, content, messaging.PendingMessage{Owner: facts.Owner{"supplierId": "1"}, Reminder: n.now}, n.now)
 	if l.Skip != "" || !l.Summary.Invite {
 		t.Errorf("the reminder is %+v, want an invitation", l)
 	}
@@ -278,11 +278,11 @@ func TestRestartRepeatsACancellationOnlyIfItIsInDoubt(t *testing.T) {
 	n.change("status", facts.Cancelled)
 	n.morning()
 	n.change("place", "Barn")
-	n.Doubt()
+	n.Recipients.Doubt()
 	n.want(tracking.Delivered)
 
 	n.change("status", facts.Planned)
-	n.Doubt()
+	n.Recipients.Doubt()
 	n.change("status", facts.Cancelled)
 	if l := n.write(n.pending[0].to, n.pending[0].content); l.Skip != "" || !l.Summary.Invite {
 		t.Errorf("the message does not withdraw her invitation again: %+v", l)
@@ -301,7 +301,7 @@ func TestRestartDoubtsNoValueThatWasOutdatedOnArrival(t *testing.T) {
 	to := n.methods["florist"][0].Address
 	held := n.Route(n.stage, []tracking.Address{to}, facts.Owner{"supplierId": "1"}, older, n.now)
 	n.pending = append(n.pending, pendingMessage{to, held.Content})
-	n.Doubt()
+	n.Recipients.Doubt()
 	n.want(tracking.Delivered)
 }
 
@@ -311,8 +311,8 @@ func TestARetryOutlastsTheResponseToItsLostAttempt(t *testing.T) {
 	n.change("place", "Barn")
 	msg := n.pending[0]
 	l := n.begin(msg.to, msg.content)
-	n.Peek(msg.to).Lost(msg.content)
-	n.Peek(msg.to).Expect(msg.content)
+	n.Recipients.Peek(msg.to).Lost(msg.content)
+	n.Recipients.Peek(msg.to).Expect(msg.content)
 	n.Report(&messaging.Report{Step: messaging.StepDelivered, To: []tracking.Address{msg.to}, Content: msg.content, Said: &l.SentValues}, n.now)
 	n.wantState("florist", tracking.StatePending)
 	n.want(tracking.Delivered, "sms1 change start place Mill>Barn") // the lost message had restated the start

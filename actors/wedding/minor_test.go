@@ -34,13 +34,13 @@ func (s *stage) draft(object, confirm string) []*facts.Statement {
 	s.t.Helper()
 	var changes facts.Changes
 	s.must(json.Unmarshal([]byte(object), &changes))
-	announcements, err := s.Announce(changes)
+	announcements, err := s.Editor().Announce(changes)
 	s.must(err)
 	var all []*facts.Statement
 	for _, a := range announcements {
 		intent := &event.Intent{Wedding: "w", Repeats: a.Repeats, Items: a.Items, Derived: a.Derived}
 		if confirm != "all" {
-			intent.Confirm, err = s.Audience(strings.Fields(confirm))
+			intent.Confirm, err = s.Book().Audience(strings.Fields(confirm))
 			s.must(err)
 		}
 		s.seq++
@@ -128,7 +128,7 @@ func TestMinorChangesHideNothingInAnyOrder(t *testing.T) {
 					}
 					s.Merge(s.now, some...)
 					s.Wedding = stored(t, s.Wedding)
-					s.Obey(s)
+					s.SetPolicy(s)
 				}
 				first := s.unconfirmed()
 				s.answer(dj, false)
@@ -154,10 +154,10 @@ func TestAnOpenQuestionOutlastsMinorChanges(t *testing.T) {
 	if row := s.row("dj"); row.State != tracking.Delivered || asked.IsZero() || !row.AskedAt.Equal(asked) {
 		t.Errorf("the DJ, who was asked at %v, has the row %+v", asked, row)
 	}
-	if err := s.Answer(dj, outdated, answers.Answer{At: s.now}); !errors.Is(err, facts.ErrChanged) {
+	if err := s.Book().Answer(dj, outdated, answers.Answer{At: s.now}); !errors.Is(err, facts.ErrChanged) {
 		t.Errorf("an answer about 80 guests: %v", err)
 	}
-	s.must(s.Answer(dj, version, answers.Answer{At: s.now}))
+	s.must(s.Book().Answer(dj, version, answers.Answer{At: s.now}))
 	for i := range 100 {
 		s.change(fmt.Sprintf(`{"guestCount":%d}`, 200+i), "")
 	}

@@ -37,13 +37,13 @@ func (w *Wedding) involve(s *facts.Statement) {
 // imply makes an owner a participant, unless the wedding is full. One who has been removed returns only if the product has booked
 // that supplier since.
 func (w *Wedding) imply(owner facts.Owner, s *facts.Statement, booked bool) {
-	p := w.team().EntryOf(owner)
+	p := w.Participants.EntryOf(owner)
 	if p == nil {
-		p = &team.Participant{ID: w.team().NewParticipantID(owner), Owner: owner}
+		p = &team.Participant{ID: w.Participants.NewParticipantID(owner), Owner: owner}
 		if !s.Quiet && w.Private == nil {
 			p.Notify = new(true)
 		}
-		if !w.team().Add(p) {
+		if !w.Participants.Add(p) {
 			w.NoteSurplus(limitParticipants, p.ID, s)
 			return
 		}
@@ -56,7 +56,7 @@ func (w *Wedding) imply(owner facts.Owner, s *facts.Statement, booked bool) {
 
 // noteChannel adds a statement's channel to those of its owner, if that is a participant.
 func (w *Wedding) noteChannel(owner facts.Owner, s *facts.Statement) {
-	if p := w.team().EntryOf(owner); p != nil && p.Removed.IsZero() {
+	if p := w.Participants.EntryOf(owner); p != nil && p.Removed.IsZero() {
 		w.keepDefaultChannel(p)
 		p.Channels = w.withChannel(p.Channels, s)
 	}
@@ -87,7 +87,7 @@ func (w *Wedding) SetParticipant(p team.Participant, now time.Time) *event.Field
 		return facts.InvalidField("channels", "has %d entries; the maximum is %d", len(p.Channels), team.MaxWeddingChannels)
 	}
 	defer w.noteChanges(w.beginChange(), now) // a role can bring items
-	own, joined := w.team().EntryOf(p.Owner), now.UTC()
+	own, joined := w.Participants.EntryOf(p.Owner), now.UTC()
 	if own != nil && own.Removed.IsZero() {
 		joined = own.Joined
 	}
@@ -102,13 +102,13 @@ func (w *Wedding) SetParticipant(p team.Participant, now time.Time) *event.Field
 			own.Bookings = slices.Clone(other.Bookings)
 			own.Notify = other.Notify
 		}
-		if !w.team().Add(own) {
+		if !w.Participants.Add(own) {
 			return facts.InvalidField("participants", "the wedding already has the maximum of %d; remove one first", team.MaxParticipants)
 		}
 	}
 	own.ID = ""
 	if !own.Removed.IsZero() {
-		w.parts().messenger.RaiseSequence(now) // their invitation may have been withdrawn
+		w.Messenger().RaiseSequence(now) // their invitation may have been withdrawn
 	}
 	own.Notify, own.Joined = cmp.Or(p.Notify, own.Notify, new(true)), joined
 	w.remove(p.ID, now)
@@ -138,7 +138,7 @@ func (w *Wedding) readmit(p *team.Participant) {
 	}
 	p.Removed, p.Former = time.Time{}, nil
 	w.noteJoined()
-	if w.parts().tracker.NoteReturn(p) { // a correction is due even if the participant is not kept up to date
+	if w.Tracker().NoteReturn(p) { // a correction is due even if the participant is not kept up to date
 		w.Due = time.Unix(1, 0).UTC()
 	}
 }
@@ -151,16 +151,16 @@ func (w *Wedding) NoteRemoved(_ Directory, earlier []team.Participant, now time.
 		stays := slices.ContainsFunc(w.Participants, func(role *team.Participant) bool {
 			return role.ID == p.ID && role.Removed.IsZero() && maps.Equal(role.Owner, p.Owner)
 		})
-		if stays || w.Over(now) {
+		if stays || w.Snapshot().Over(now) {
 			continue
 		}
 		if contacts, ok := w.policy.(team.Contacts); ok && w.ContactRoles == "" { // it has never been refreshed
 			team.Team{p}.ResolveRoles(contacts)
 		}
-		if p.Role != "" && !w.team().Renamed(p) {
+		if p.Role != "" && !w.Participants.Renamed(p) {
 			w.addVacancy(vacancy{Role: p.Role, Participant: p.ID, Since: now.UTC()})
 		}
-		if entry := w.team().EntryOf(p.Owner); entry != nil && !entry.Removed.IsZero() {
+		if entry := w.Participants.EntryOf(p.Owner); entry != nil && !entry.Removed.IsZero() {
 			entry.Former = new(*p)
 		}
 	}

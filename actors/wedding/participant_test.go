@@ -30,7 +30,7 @@ func TestWhoBecomesAParticipant(t *testing.T) {
 		st := c.said.onDashboard("band", 1, 1)
 		st.Author = c.author
 		var got []string
-		for _, p := range mergeAll("w", []*facts.Statement{st}).Active() {
+		for _, p := range mergeAll("w", []*facts.Statement{st}).Participants.Active() {
 			got = append(got, p.ID)
 			if p.Notify == nil || !*p.Notify {
 				t.Errorf("%s: %s is not notified", name, p.ID)

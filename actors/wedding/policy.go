@@ -15,11 +15,8 @@ type Policy interface {
 	TimeZone(agency string) string
 }
 
-// Obey sets the wedding's policy, which is not stored. Without one, people are told only what is routed to them.
-func (w *Wedding) Obey(p Policy) { w.policy = p }
-
-// KeepsUpToDate reports whether [Wedding.BringUpToDate] must be called after each change.
-func (w *Wedding) KeepsUpToDate() bool { return w.parts().filter.KeepsUpToDate() }
+// SetPolicy sets the wedding's policy, which is not stored. Without one, people are told only what is routed to them.
+func (w *Wedding) SetPolicy(p Policy) { w.policy = p }
 
 // boundPolicy is a wedding's Policy as its parts see it. Policy is released and cannot grow, so its further methods are optional.
 type boundPolicy struct{ w *Wedding }

@@ -47,13 +47,13 @@ func staffed(t *testing.T, id string, last said, names ...string) *wedding.Weddi
 		if supplier == "lost" {
 			continue
 		}
-		r := w.Recipient(tracking.Address{Integration: supplier})
+		r := w.Recipients.Ensure(tracking.Address{Integration: supplier})
 		r.Owner, r.Personal = p.Owner, true
 		if r.Stated(event.Content{Facts: statements[0].Facts}); supplier != "behind" {
 			r.Stated(event.Content{Facts: statements[1].Facts})
 		}
 		if supplier == "yes" || supplier == "no" {
-			if err := w.Answer(p.PersonKey(), w.Version, answers.Answer{Declined: supplier == "no", At: merged}); err != nil {
+			if err := w.Book().Answer(p.PersonKey(), w.Version, answers.Answer{Declined: supplier == "no", At: merged}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -64,7 +64,7 @@ func staffed(t *testing.T, id string, last said, names ...string) *wedding.Weddi
 func preflightOf(all ...*wedding.Wedding) *readiness.Preflight {
 	var checked []*readiness.Readiness
 	for _, w := range all {
-		if r := w.Readiness(addressBook{}, func(string) string { return "" }); r != nil {
+		if r := w.Checker().Readiness(w.Bind(addressBook{}), func(string) string { return "" }); r != nil {
 			checked = append(checked, r)
 		}
 	}
@@ -111,7 +111,7 @@ func TestUpcomingUsesLocalDates(t *testing.T) {
 		"2027-02-05": true, "2027-02-06": false,
 	} {
 		w := staffed(t, "a", update(`"ceremonyTime":"`+start+`"`))
-		if w.Upcoming(now, 0) != want || want && !w.Entry().MayBeUpcoming(now, 0) {
+		if w.Snapshot().Upcoming(now, 0) != want || want && !w.Entry().MayBeUpcoming(now, 0) {
 			t.Errorf("%s: want %t", start, want)
 		}
 	}
@@ -121,8 +121,8 @@ func TestPreflightCoversEveryDayOfWork(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, items{"tent": {Title: "Tent", Time: "09:00", Day: -7, Participants: only("dj")}})
 	nineDaysBefore := time.Date(2027, time.June, 3, 10, 0, 0, 0, time.UTC)
-	if !s.Upcoming(nineDaysBefore, 2) || !s.Entry().MayBeUpcoming(nineDaysBefore, 2) || s.Upcoming(nineDaysBefore, 1) {
-		t.Errorf("upcoming in 2 days: %t; in 1: %t", s.Upcoming(nineDaysBefore, 2), s.Upcoming(nineDaysBefore, 1))
+	if !s.Snapshot().Upcoming(nineDaysBefore, 2) || !s.Entry().MayBeUpcoming(nineDaysBefore, 2) || s.Snapshot().Upcoming(nineDaysBefore, 1) {
+		t.Errorf("upcoming in 2 days: %t; in 1: %t", s.Snapshot().Upcoming(nineDaysBefore, 2), s.Snapshot().Upcoming(nineDaysBefore, 1))
 	}
 }
 
@@ -149,7 +149,7 @@ func TestPreflightFindsAnItemWithoutAnybody(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, items{"dance": {Title: "First dance", Time: "21:30", Participants: only("dj")}})
 	found := func() bool {
-		return slices.ContainsFunc(s.Readiness(s, func(string) string { return "" }).Problems, func(f readiness.Finding) bool {
+		return slices.ContainsFunc(s.Checker().Readiness(s.Bind(s), func(string) string { return "" }).Problems, func(f readiness.Finding) bool {
 			return f.Kind == readiness.FindingSchedule
 		})
 	}
@@ -195,7 +195,7 @@ func TestMovedWeddingStaysInPreflight(t *testing.T) {
 		"old date has gone past": {startsAt(later), []string{"behind"}, merged.AddDate(0, 0, 9), ""},
 	} {
 		w, got := staffed(t, "a", c.move, c.people...), ""
-		if r := w.MovedReadiness(addressBook{}, func(string) string { return "" }, c.now, 7); r != nil {
+		if r := w.Checker().MovedReadiness(w.Bind(addressBook{}), func(string) string { return "" }, c.now, 7); r != nil {
 			got = r.Day()
 			for _, f := range r.Problems {
 				got += " " + f.Kind + ":" + f.Subject

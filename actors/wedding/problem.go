@@ -66,7 +66,7 @@ func (w *Wedding) problems() (all []facts.Problem) {
 // hasProblem reports whether a stored problem is neither dismissed nor resolved.
 func (w *Wedding) hasProblem(name string) bool {
 	c := w.Problems[name]
-	return c.Value != "" && c.Stamp.After(w.facts().ClaimOf(name).Stamp)
+	return c.Value != "" && c.Stamp.After(w.Facts.ClaimOf(name).Stamp)
 }
 
 // dismissProblem hides the problems with a name, and reports whether there were any.
@@ -78,7 +78,7 @@ func (w *Wedding) dismissProblem(name string) (found bool) {
 		case p.Kind == facts.ProblemVacancy:
 			w.dismissVacancy(name)
 		case p.Kind == facts.ProblemDate:
-			w.Plausible = w.Start().Format(time.DateOnly)
+			w.Plausible = w.Facts.Start().Format(time.DateOnly)
 		default: // the stamp stays, so that a repeated event does not bring the problem back
 			w.Problems[name] = facts.Claim{Stamp: w.Problems[name].Stamp}
 		}
@@ -89,8 +89,8 @@ func (w *Wedding) dismissProblem(name string) (found bool) {
 
 // unlikelyDate returns the problem of a start that was in the past or far ahead when it was first stated.
 func (w *Wedding) unlikelyDate() (facts.Problem, bool) {
-	start := w.Start()
-	run, _ := w.facts().SplitClaims(w.facts().StartFact())
+	start := w.Facts.Start()
+	run, _ := w.Facts.SplitClaims(w.Facts.StartFact())
 	if start.IsZero() || start.Format(time.DateOnly) == w.Plausible || run[len(run)-1].Source == facts.ImportSource {
 		return facts.Problem{}, false
 	}

@@ -16,7 +16,7 @@ import (
 func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 	s = w.Interpret(s)
 	w.spareProposals(ev, s)
-	refused, allowed := w.editor().SplitByOwnership(s)
+	refused, allowed := w.Editor().SplitByOwnership(s)
 	var payload map[string]json.RawMessage
 	if len(refused) == 0 || event.Decode(ev.Payload, &payload) != nil {
 		return nil
@@ -30,7 +30,7 @@ func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 	}
 	proposal := w.proposal(*ev, s, refused)
 	proposal.ID = "proposal_" + ev.DedupKey() // a webhook's ID can be used on only one channel
-	intent, current := ev.OwnIntent(), w.snapshot().ValuesWithList()
+	intent, current := ev.OwnIntent(), w.Snapshot().ValuesWithList()
 	intent.Repeats, ev.Intent = maps.Clone(intent.Repeats), &intent
 	for name := range refused {
 		f := facts.Declared(name)
@@ -39,7 +39,7 @@ func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 		facts.SetCleared(payload, f.Field, false)
 		if current[name] != "" {
 			payload[f.Field] = f.Type.Encode(current[name])
-			collect.Put(&intent.Repeats, name, w.facts().ClaimOf(name).Stamp)
+			collect.Put(&intent.Repeats, name, w.Facts.ClaimOf(name).Stamp)
 		}
 	}
 	ev.Undated = ev.Undated || isRefused(facts.Start) && current[facts.Start] == ""
@@ -50,18 +50,18 @@ func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 // spareProposals marks the values with which an event only agrees, if they would otherwise replace another sender's proposal.
 func (w *Wedding) spareProposals(ev *event.Event, s *facts.Statement) {
 	for _, f := range s.Facts {
-		proposedByOther := w.facts().Proposed(f.Name) && w.Facts[f.Name].Dissent.Source != s.Source
-		if proposedByOther && facts.Disputes(s, f) && facts.Same(f.Name, f.Value, w.facts().Values()[f.Name]) {
+		proposedByOther := w.Facts.Proposed(f.Name) && w.Facts[f.Name].Dissent.Source != s.Source
+		if proposedByOther && facts.Disputes(s, f) && facts.Same(f.Name, f.Value, w.Facts.Values()[f.Name]) {
 			intent := ev.OwnIntent()
 			intent.Repeats, ev.Intent = maps.Clone(intent.Repeats), &intent
-			collect.Put(&intent.Repeats, f.Name, w.facts().ClaimOf(f.Name).Stamp)
+			collect.Put(&intent.Repeats, f.Name, w.Facts.ClaimOf(f.Name).Stamp)
 		}
 	}
 }
 
 // Proposes returns the facts whose new values a statement's sender can only propose.
 func (w *Wedding) Proposes(s *facts.Statement) []string {
-	refused, _ := w.editor().SplitByOwnership(w.Interpret(s))
+	refused, _ := w.Editor().SplitByOwnership(w.Interpret(s))
 	return slices.Sorted(maps.Keys(refused))
 }
 

@@ -18,11 +18,11 @@ func TestAMergeKeepsTheRevocationsOfBothStoredWeddings(t *testing.T) {
 		for i, typo := range []string{"fren@flowers.test", "fern@flower.test"} {
 			n := records[i]
 			n.Secrets = []string{typo}
-			valid[n.TokenAt(florist, typo)] = false
-			if err := n.Readdress("florist", tracking.Address{Integration: "email1", To: typo}, right, n.now); err != nil {
+			valid[n.Signer().TokenAt(florist, typo)] = false
+			if err := n.Reminder().Readdress("florist", tracking.Address{Integration: "email1", To: typo}, right, n.now); err != nil {
 				t.Fatal(err)
 			}
-			valid[n.TokenAt(florist, right.To)] = true
+			valid[n.Signer().TokenAt(florist, right.To)] = true
 		}
 		records[answered].answer(florist, true)
 		merged := records[0]
@@ -38,7 +38,7 @@ func TestAMergeKeepsTheRevocationsOfBothStoredWeddings(t *testing.T) {
 func TestAChangeThatReachesANewAddressFirstRevokesTheOldLinks(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")
-	old := n.Token(florist)
+	old := n.Signer().Token(florist)
 	n.methods["florist"][0].To = "fern@flowers.test"
 	n.change("place", "Barn")
 	n.write(n.pending[0].to, n.pending[0].content)
@@ -74,7 +74,7 @@ func TestANewMailboxTakesBackWhatOnlyTheWrongOneHasCorrected(t *testing.T) {
 
 	wrong := mailbox.Address
 	mailbox.Integration = "email2"
-	n.Follow(facts.Owner{"supplierId": "1"}, wrong, *mailbox, n.now)
+	n.Reminder().Follow(facts.Owner{"supplierId": "1"}, wrong, *mailbox, n.now)
 	n.want(tracking.Delivered, "email2 introduction start place")
 }
 
@@ -98,7 +98,7 @@ func TestReaddressForgetsTheWrongAddress(t *testing.T) {
 	t.Parallel()
 	w, address := staffed(t, "a", update(""), "silent", "other"), tracking.Address{Integration: "silent"}
 	for _, wrong := range []tracking.Address{address, {Integration: "other"}} {
-		if err := w.Readdress("silent", wrong, address, merged); err != nil {
+		if err := w.Reminder().Readdress("silent", wrong, address, merged); err != nil {
 			t.Fatal(err)
 		}
 	}

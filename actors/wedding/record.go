@@ -35,13 +35,13 @@ func (w *Wedding) ChooseRecordKey(taken func(key string) bool) {
 
 // System returns the rules for the wedding's record at an address.
 func (w *Wedding) System(a tracking.Address) recordsync.System {
-	return recordsync.System{Recipient: w.Peek(a), Snapshot: w.snapshot()}
+	return recordsync.System{Recipient: w.Recipients.Peek(a), Snapshot: w.Snapshot()}
 }
 
 // LinkRecord links the wedding to a record in an integration's system, and sends it all facts. An empty ID removes the link.
 func (w *Wedding) LinkRecord(dir Directory, integration, id string, now time.Time) {
 	collect.Put(&w.Records, integration, id)
-	w.parts().messenger.Relink(w.directory(dir), integration, now)
+	w.Messenger().Relink(w.Bind(dir), integration, now)
 }
 
 // absorbRecords adds another wedding's links to the systems in which the wedding has none.
@@ -51,7 +51,7 @@ func (w *Wedding) absorbRecords(other *Wedding) {
 			continue
 		}
 		collect.Put(&w.Records, integration, id)
-		tracking.ForgetValues(w.Peek(tracking.Address{Integration: integration}))
+		tracking.ForgetValues(w.Recipients.Peek(tracking.Address{Integration: integration}))
 	}
 }
 
@@ -67,7 +67,7 @@ func (w *Wedding) ReadRecords(dir Directory, now time.Time) (next time.Time) {
 		return next
 	}
 	defer w.noteConflicts(w.recordConflicts())
-	return w.parts().messenger.ReadRecords(w.directory(dir), now)
+	return w.Messenger().ReadRecords(w.Bind(dir), now)
 }
 
 // recordConflicts identifies the conflicts about the facts that a record's change can propose to the planner.
@@ -82,7 +82,7 @@ func (w *Wedding) recordConflicts() (keys map[string]string) {
 // noteProposals notes what a system's record has, after a statement from its webhook has been merged.
 func (w *Wedding) noteProposals(s *facts.Statement) {
 	integration, fromWebhook := strings.CutPrefix(s.Source, event.WebhookSource)
-	if to := (tracking.Address{Integration: integration}); fromWebhook && tracking.WasSent(w.Peek(to)) {
+	if to := (tracking.Address{Integration: integration}); fromWebhook && tracking.WasSent(w.Recipients.Peek(to)) {
 		w.System(to).NoteProposals(s.Stamp)
 	}
 }

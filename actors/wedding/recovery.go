@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/wedding/brief"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -54,7 +53,7 @@ func (w *Wedding) Recover(gaps Gaps) {
 			}
 		}
 		w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeReminder }) // the review schedules them again
-		w.Doubt()
+		w.Recipients.Doubt()
 		r.Reviewed, r.Changed = false, false
 		w.awaitReview(gap)
 		if r.Gap != nil {
@@ -81,12 +80,12 @@ func (w *Wedding) awaitReview(gap Gap) {
 		gap.To = times.Later(gap.To, old.To)
 	}
 	w.Recovery.Gap = &gap
-	w.people().SuspendReminders()
+	w.People.SuspendReminders()
 }
 
 // outdateConfirmations voids the yes of each person with a pending message, which may have arrived in the gap with any values.
 func (w *Wedding) outdateConfirmations() {
-	tracker := &w.parts().tracker
+	tracker := w.Tracker()
 	for _, r := range w.Recipients {
 		p := w.People[tracker.PersonKey(r)]
 		agreed := p != nil && p.Answer != nil && !p.Answer.Declined
@@ -104,21 +103,15 @@ func (r *Recovery) restored() time.Time {
 	return r.Gap.To
 }
 
-// Holds reports whether the messages about something that happened at a time wait for the wedding's review.
-func (r *Recovery) Holds(at time.Time) bool { return at.Before(r.restored()) }
+// Delays reports whether the messages about something that happened at a time wait for the wedding's review.
+func (r *Recovery) Delays(at time.Time) bool { return at.Before(r.restored()) }
 
 // noteChange resumes the updates if a change is new. A load does not count, because its removals may still await approval.
 func (r *Recovery) noteChange(causes []*facts.Statement) {
-	isNews := func(s *facts.Statement) bool { return !s.Silent && !r.Holds(time.UnixMicro(s.Stamp.Accepted)) }
+	isNews := func(s *facts.Statement) bool { return !s.Silent && !r.Delays(time.UnixMicro(s.Stamp.Accepted)) }
 	if r.Gap != nil && slices.ContainsFunc(causes, isNews) {
 		r.Changed = true
 	}
-}
-
-// ForgetLost stops waiting for the deliveries from before a restore other than the kept ones, so that updates make up for them. Call it
-// before [Wedding.Review].
-func (w *Wedding) ForgetLost(dir Directory, kept []*event.Delivery, now time.Time) {
-	w.parts().messenger.ForgetLost(w.directory(dir), kept, now)
 }
 
 // OnOrAfter reports whether the wedding's date is unknown, or at most one day before the date of t in UTC. The day

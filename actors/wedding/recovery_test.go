@@ -32,7 +32,7 @@ func (s *stage) backUp() (restore func(earlier ...wedding.Gap) wedding.Gaps) {
 
 func (s *stage) flagged() bool {
 	s.t.Helper()
-	v, r := s.View(nil), s.Readiness(s, func(string) string { return "" })
+	v, r := s.View(nil), s.Checker().Readiness(s.Bind(s), func(string) string { return "" })
 	inView := len(v.Problems) > 0 && v.Problems[0].Fact == wedding.RestoreSource
 	inPreflight := r != nil && len(r.Problems) > 0 && r.Problems[0].Kind == readiness.FindingUnreviewed
 	if inView != inPreflight || inView != (v.Unreviewed != nil) {
@@ -46,7 +46,7 @@ func TestRemindersWaitForAReview(t *testing.T) {
 	s := newStage(t, 3*week, "email")
 	s.deliver(s.move(ceremony), "email1")
 	s.runUntil(s.now)
-	if err := s.AskAgain(s, "florist", s.now); err != nil { // the backup has the unsent reminder
+	if err := s.Reminder().AskAgain(s.Bind(s), "florist", s.now); err != nil { // the backup has the unsent reminder
 		t.Fatal(err)
 	}
 	gaps := s.backUp()()
@@ -57,7 +57,7 @@ func TestRemindersWaitForAReview(t *testing.T) {
 		t.Errorf("a supplier sees %+v", v)
 	}
 	s.deliver(s.move(ceremony.Add(time.Hour)), "email1") // a change is no review
-	s.AskAt(florist, tracking.Address{Integration: "email1"}, s.now)
+	s.Reminder().AskAt(florist, tracking.Address{Integration: "email1"}, s.now)
 	if s.runUntil(ceremony.Add(-week)); s.steps() != "" || !s.flagged() {
 		t.Errorf("before the review, the steps are %q", s.steps())
 	}
@@ -85,14 +85,14 @@ func TestRestoreReusesNoVersionAndNoSequence(t *testing.T) {
 			t.Errorf("round %d: version %d and sequence %d follow %d and %d", round, s.Version, s.Sequence, lost, lostSequence)
 		}
 		answer := answers.Answer{Via: "whatsapp", At: s.now}
-		if err := s.Answer(florist, lost, answer); !errors.Is(err, facts.ErrChanged) {
+		if err := s.Book().Answer(florist, lost, answer); !errors.Is(err, facts.ErrChanged) {
 			t.Errorf("round %d: an answer about lost values: %v", round, err)
 		}
 		if _, ok := s.VersionOf(lostSequence); ok {
 			t.Errorf("round %d: a reply to a lost invitation counts", round)
 		}
 		version, _ := s.VersionOf(keptSequence)
-		if version != kept || errors.Join(s.Answer(florist, kept, answer), s.Answer(florist, s.Version, answer)) != nil {
+		if version != kept || errors.Join(s.Book().Answer(florist, kept, answer), s.Book().Answer(florist, s.Version, answer)) != nil {
 			t.Errorf("round %d: an answer about the restored values does not count", round)
 		}
 	}
@@ -188,10 +188,10 @@ func TestOnlyNewsResumesTheUpdatesBeforeAReview(t *testing.T) {
 		"from the backup": {accepted: -time.Second},
 	} {
 		s := sheetStage(t, saturday, items{"photos": {Title: "Photos", Time: "16:00"}})
-		s.ParticipantByID("dj").Notify = new(true)
-		s.ParticipantByID("florist").Notify = new(false)
+		s.Participants.ParticipantByID("dj").Notify = new(true)
+		s.Participants.ParticipantByID("florist").Notify = new(false)
 		s.backUp()()
-		s.Obey(s)
+		s.SetPolicy(s)
 		at := s.now.Add(c.accepted)
 		st := &facts.Statement{IDs: []string{"w"}, Source: "api"}
 		st.Read(&event.Event{

@@ -13,7 +13,7 @@ func TestARestoredWeddingReportsOnlyNewAnswers(t *testing.T) {
 	wantReport := func(when string, want tracking.State) {
 		t.Helper()
 		s.Notices = nil
-		s.ReportStandings(s, s.now)
+		s.ReportStates(s, s.now)
 		var got tracking.State
 		for _, n := range s.Notices {
 			got += n.Standing.State

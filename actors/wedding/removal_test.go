@@ -83,7 +83,7 @@ func TestHeldEventDoesNotCallAPersonBackAtANewAddress(t *testing.T) {
 	n.remove()
 	n.morning()
 	to := []tracking.Address{{Integration: "email1", To: "new@example.org"}}
-	if l := n.Letter(to, held, messaging.PendingMessage{Owner: facts.Owner{"supplierId": "1"}}, n.now); l == nil || l.Skip == "" {
+	if l := n.Messenger().Content(to, held, messaging.PendingMessage{Owner: facts.Owner{"supplierId": "1"}}, n.now); l == nil || l.Skip == "" {
 		t.Errorf("the message is %+v, want it skipped", l)
 	}
 }
@@ -112,7 +112,7 @@ func TestASupplierWhoReturnsDoesNotMissFormerItems(t *testing.T) {
 	n.morning()
 
 	n.join("decor", "1", "email")
-	n.ParticipantByID("decor").Notify = new(true)
+	n.Participants.ParticipantByID("decor").Notify = new(true)
 	if sent := n.morning(); len(sent) != 1 || !strings.Contains(sent[0], "introduction") {
 		t.Errorf("the messages are %q, want one introduction", sent)
 	}
@@ -124,7 +124,7 @@ func TestARemovalInDoubtOutdatesOnlyAnEarlierAnswer(t *testing.T) {
 	for _, want := range []tracking.State{tracking.Delivered, tracking.StateConfirmed} {
 		n := newNight(t, "email")
 		n.remove()
-		n.Doubt()
+		n.Recipients.Doubt()
 		n.join("florist", "1")
 		if want == tracking.StateConfirmed {
 			n.answer(florist, false)
@@ -136,7 +136,7 @@ func TestARemovalInDoubtOutdatesOnlyAnEarlierAnswer(t *testing.T) {
 func TestARemovalEndsAToken(t *testing.T) {
 	t.Parallel()
 	s := confirmedStage(t, week, "email")
-	token := s.Token(florist)
+	token := s.Signer().Token(florist)
 	if key, version, err := s.Verify(token); key != florist || version != s.Version || err != nil {
 		t.Fatalf("got %q, %d, %v", key, version, err)
 	}

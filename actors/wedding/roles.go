@@ -34,8 +34,8 @@ func (w *Wedding) noteJoined() {
 // resolveRoles takes the hash first, so that it is outdated if a contact changes meanwhile.
 func (w *Wedding) resolveRoles() {
 	if contacts, ok := w.policy.(team.Contacts); ok {
-		w.ContactRoles = team.HashRoles(contacts, collect.Map(w.Active(), (*team.Participant).PersonKey))
-		w.team().ResolveRoles(contacts)
+		w.ContactRoles = team.HashRoles(contacts, collect.Map(w.Participants.Active(), (*team.Participant).PersonKey))
+		w.Participants.ResolveRoles(contacts)
 	}
 }
 

@@ -36,7 +36,7 @@ func TestRefreshOfAnEarlierReleasesWeddings(t *testing.T) {
 	} {
 		w := records[c.id]
 		version := w.Version
-		w.Obey(floristContacts{})
+		w.SetPolicy(floristContacts{})
 		w.Refresh(w.Changed.Add(time.Hour))
 		w.Refresh(w.Changed.Add(time.Hour))
 		var items []string

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -19,33 +18,15 @@ func (w *Wedding) CheckParticipants(list json.RawMessage, scope string, mayJoin 
 	return runsheet.CheckParticipants(list, w.Participants, scope, mayJoin)
 }
 
-// RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed item
-// that has not started. Errors are *event.FieldError.
-func (w *Wedding) RunLate(d runsheet.Delay, now time.Time) (facts.Changes, error) {
-	return w.schedule().RunLate(d, now)
-}
-
-// Item returns the definition of an item. The ceremony's has the time of the wedding's start.
-func (w *Wedding) Item(id string) (runsheet.Item, bool) { return w.schedule().Item(id) }
-
-// EditItems returns the changes that set some items, by ID, and remove those that are nil. A supplier, unlike the product and the
-// couple, may change only its own items. Errors are *event.FieldError; [Wedding.Announce] finds further ones.
-func (w *Wedding) EditItems(edits map[string]*runsheet.Item, author facts.Owner) (facts.Changes, error) {
-	return w.schedule().EditItems(edits, author)
-}
-
 // FixAt gives an item the fixed start that a time such as 2027-06-11T10:00:00+02:00 has at this wedding. Its error is an *event.FieldError.
 func (w *Wedding) FixAt(item *runsheet.Item, start string) error {
-	return runsheet.FixAt(w.facts(), item, start)
+	return runsheet.FixAt(w.Facts, item, start)
 }
-
-// WholeDay returns every item as a line of a person's call sheet, without its changes.
-func (w *Wedding) WholeDay(key string) (lines []event.SheetLine) { return w.schedule().WholeDay(key) }
 
 // CopyItems returns another wedding's items for this one, whose ceremony begins at the given minutes. They keep their roles and their
 // distance from the ceremony, except on other days. Places and notes are about the other couple, so they are left out.
 func (w *Wedding) CopyItems(other *Wedding, ceremony int, timed bool) (items []runsheet.Item) {
-	return w.schedule().CopyItems(other.schedule(), ceremony, timed)
+	return w.Schedule().CopyItems(other.Schedule(), ceremony, timed)
 }
 
 // RunSheet returns what an owner may see of the schedule. A nil owner sees everything.
@@ -53,7 +34,7 @@ func (w *Wedding) RunSheet(owner facts.Owner) runsheet.RunSheet {
 	if w.Facts[facts.Schedule] == nil {
 		return runsheet.RunSheet{}
 	}
-	return w.schedule().View(owner, w.exemptions())
+	return w.Schedule().View(owner, w.exemptions())
 }
 
 // Moved returns the wedding's facts and participants with the start and the time zone from some changes. Items that change
@@ -64,7 +45,7 @@ func (w *Wedding) Moved(changes facts.Changes) *Wedding {
 	if len(values) == 0 {
 		return w
 	}
-	return &Wedding{Facts: w.facts().With(values), Participants: w.Participants, Vacancies: w.Vacancies, Accepted: w.Accepted}
+	return &Wedding{Facts: w.Facts.With(values), Participants: w.Participants, Vacancies: w.Vacancies, Accepted: w.Accepted}
 }
 
 // hasListConflict reports whether a supplier has published a list, and the schedule has a conflict that the planner has not dismissed.
@@ -82,7 +63,7 @@ func (w *Wedding) exemptions() runsheet.Exemptions {
 	return runsheet.Exemptions{
 		Dismissed:   w.Accepted,
 		VacantRoles: collect.Map(w.Vacancies, func(v vacancy) string { return v.Role }),
-		Withdrawn:   w.Withdrawn,
+		Withdrawn:   func(owner facts.Owner) bool { return w.Snapshot().Withdrawn(owner) },
 	}
 }
 
@@ -91,7 +72,7 @@ func (w *Wedding) acceptWarning(id string) bool {
 	if !strings.HasPrefix(id, "warning:") || len(w.Accepted) >= maxAccepted {
 		return false
 	}
-	for other := range w.schedule().Dismissible(w.exemptions()) {
+	for other := range w.Schedule().Dismissible(w.exemptions()) {
 		if other == id {
 			w.Accepted = collect.AppendNew(w.Accepted, id)
 			return true
@@ -109,7 +90,7 @@ func (w *Wedding) forgetAccepted() {
 		return
 	}
 	var kept []string
-	for id := range w.schedule().Dismissible(w.exemptions()) {
+	for id := range w.Schedule().Dismissible(w.exemptions()) {
 		if slices.Contains(w.Accepted, id) {
 			kept = append(kept, id)
 		}

@@ -67,7 +67,7 @@ func TestOnlyThoseConcernedAreAsked(t *testing.T) {
 func TestItemIsAskedAboutWithoutAMessage(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, nil)
-	s.Obey(nil)
+	s.SetPolicy(nil)
 	s.join("baker", "3")
 	for _, at := range []string{"12:00", "12:30"} {
 		s.answer("supplierId=3", false)
@@ -119,11 +119,11 @@ func largeStage(tb testing.TB) *stage {
 	for i := range facts.MaxItems - 1 {
 		all["i"+strconv.Itoa(i)] = &runsheet.Item{
 			Title: "Item " + strconv.Itoa(i), After: "ceremony", Offset: 2*i - 200,
-			Duration: 20, Participants: only(s.Active()[i%50].ID),
+			Duration: 20, Participants: only(s.Participants.Active()[i%50].ID),
 		}
 	}
-	st := s.apply(s.EditItems(all, nil))[0]
-	for _, p := range s.Active() {
+	st := s.apply(s.Schedule().EditItems(all, nil))[0]
+	for _, p := range s.Participants.Active() {
 		s.write(s.methods[p.ID][0].Address, s.offer(p.ID, st).Content)
 	}
 	return s
@@ -143,9 +143,9 @@ func TestLargeRunSheet(t *testing.T) { //nolint:paralleltest // AllocsPerRun cou
 		}},
 		{"the view", 30_000, func() { s.View(nil) }},
 		{"the rows", 20_000, func() { s.Rows(s) }},
-		{"preflight", 35_000, func() { s.Readiness(s, func(string) string { return "" }) }},
+		{"preflight", 35_000, func() { s.Checker().Readiness(s.Bind(s), func(string) string { return "" }) }},
 		{"updates", 15_000, func() { s.BringUpToDate(s, s.now.Add(time.Minute)) }},
-		{"reminders", 160_000, func() { s.Remind(s, s.policy, s.now) }},
+		{"reminders", 160_000, func() { s.Reminder().Remind(s.Bind(s), s.policy, s.now) }},
 	} {
 		if got := testing.AllocsPerRun(1, c.run); got > c.limit {
 			t.Errorf("%s takes %.0f allocations, want at most %.0f", c.name, got, c.limit)
@@ -166,7 +166,7 @@ func TestWhoeverIsHiredForARoleGetsItsItems(t *testing.T) {
 	if invalid != nil {
 		t.Fatal(invalid)
 	}
-	if calls := s.CallTimes(s.ParticipantByID("ida")); len(calls) != 1 || !strings.Contains(calls[0], "13:00") || s.warnings(nil) != "" {
+	if calls := s.Snapshot().CallTimes(s.Participants.ParticipantByID("ida")); len(calls) != 1 || !strings.Contains(calls[0], "13:00") || s.warnings(nil) != "" {
 		t.Errorf("her call times are %v, and the warnings %q", calls, s.warnings(nil))
 	}
 }

@@ -49,17 +49,17 @@ func (w *Wedding) isSuppliers(s *facts.Statement) bool {
 
 // CancelledBefore reports whether all bookings of a statement's author were cancelled when it was made.
 func (w *Wedding) CancelledBefore(s *facts.Statement) bool {
-	p := w.ParticipantOf(s.Author)
+	p := w.Participants.ParticipantOf(s.Author)
 	if p == nil || len(p.Bookings) == 0 {
 		return false
 	}
-	c := w.snapshot().CancellationOf(p)
+	c := w.Snapshot().CancellationOf(p)
 	return c != nil && c.At.Before(s.Stamp.Time())
 }
 
 // isVenue reports whether an owner is the wedding's venue, by its kind of ID or by one of its roles.
 func (w *Wedding) isVenue(owner facts.Owner) bool {
-	return owner[venueVar] != "" || slices.ContainsFunc(w.Active(), func(p *team.Participant) bool {
+	return owner[venueVar] != "" || slices.ContainsFunc(w.Participants.Active(), func(p *team.Participant) bool {
 		return p.Owner.Includes(owner) && facts.IsVenueRole(p.Role)
 	})
 }
@@ -78,6 +78,6 @@ func (w *Wedding) CheckAuthor(s *facts.Statement) error {
 
 // takesBackCancellation reports whether a statement confirms a booking of a supplier who had cancelled it.
 func (w *Wedding) takesBackCancellation(s *facts.Statement) bool {
-	c := w.snapshot().CancellationOf(w.ParticipantOf(s.Author))
+	c := w.Snapshot().CancellationOf(w.Participants.ParticipantOf(s.Author))
 	return facts.StatedBooking(s) != "" && c.By == brief.BySupplier
 }

@@ -63,13 +63,13 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	})
 	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
 	maps.DeleteFunc(w.Records, func(integration, _ string) bool {
-		return !w.recipients().Tracks(w.Peek(tracking.Address{Integration: integration}))
+		return !w.Recipients.Tracks(w.Recipients.Peek(tracking.Address{Integration: integration}))
 	})
 	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
 	w.forgetDuplicates(s.duplicate)
 	w.Vacancies = slices.DeleteFunc(w.Vacancies, s.vacancy)
 	maps.DeleteFunc(w.People, s.person)
-	w.noteChanges(w.facts().Values(), now) // for the sheets of those who are gone
+	w.noteChanges(w.Facts.Values(), now) // for the sheets of those who are gone
 	w.Remarks = slices.DeleteFunc(w.Remarks, s.remark)
 	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool {
 		s.answer(n.Answer)
@@ -78,7 +78,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 		}
 		return s.finds("recipient", n.To.To) || s.finds("participant", n.Phone) || s.who.In(n.Person[strings.Index(n.Person, "/")+1:])
 	})
-	w.scrubMirror()
+	w.scrubReported()
 	return s.found
 }
 
@@ -261,9 +261,9 @@ func (s *scrubber) recipient(r *tracking.Recipient) bool {
 	mentions := func(name string, delivered facts.DeliveredValue) bool {
 		return s.finds("booking", name) || s.finds(name, delivered.Value)
 	}
-	maps.DeleteFunc(r.Holds, mentions)
+	maps.DeleteFunc(r.Delivered, mentions)
 	maps.DeleteFunc(r.Owed, func(name string, delivered facts.DeliveredValue) bool {
-		_, has := r.Holds[name]
+		_, has := r.Delivered[name]
 		return mentions(name, delivered) || !has
 	})
 	r.Pending = slices.DeleteFunc(r.Pending, func(p *tracking.Pending) bool { return slices.ContainsFunc(p.Facts, s.who.In) })
@@ -312,13 +312,13 @@ func (s *scrubber) answer(a *answers.Answer) {
 	}
 }
 
-// scrubMirror forgets the participants whom an erasure has removed, so that no later event names them.
-func (w *Wedding) scrubMirror() {
+// scrubReported forgets the participants whom an erasure has removed, so that no later event names them.
+func (w *Wedding) scrubReported() {
 	erased := func(id string) bool {
 		return !slices.ContainsFunc(w.Participants, func(p *team.Participant) bool { return p.ID == id })
 	}
-	if w.Mirror != nil {
-		maps.DeleteFunc(w.Mirror.Standings, func(id string, _ messaging.MirroredState) bool { return erased(id) })
+	if w.Reported != nil {
+		maps.DeleteFunc(w.Reported.Standings, func(id string, _ messaging.ReportedState) bool { return erased(id) })
 	}
 	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return n.Standing != nil && erased(n.Standing.Participant) })
 }

@@ -19,14 +19,14 @@ func TestErasureKeepsItems(t *testing.T) {
 			"check": {Title: "Sound check", After: "setup", Offset: 60, Note: "Bring a cable", Participants: only("dj")},
 		})
 		if published {
-			s.set(`{"schedule":` + strings.Replace(s.List(), "Set-up", "Flowers", 1) + `}`)
+			s.set(`{"schedule":` + strings.Replace(s.Snapshot().List(), "Set-up", "Flowers", 1) + `}`)
 		}
 		s.answer(dj, false)
 		who, err := event.Person("+4915112345678")
 		s.must(err)
 		found := s.Scrub(who, s.now)
 		record, err := event.Encode(s.Wedding)
-		if s.must(err); len(found) == 0 || strings.Contains(string(record)+s.List(), "12345678") {
+		if s.must(err); len(found) == 0 || strings.Contains(string(record)+s.Snapshot().List(), "12345678") {
 			t.Errorf("found %v, and kept %s", found, record)
 		}
 		s.wantTimes("setup 09:00, check 10:00, ceremony 15:00")
@@ -47,8 +47,8 @@ func TestErasureReachesTheDraft(t *testing.T) {
 	if s.must(err); len(found) == 0 || strings.Contains(string(record), "12345678") {
 		t.Errorf("found %v, and kept %s", found, record)
 	}
-	if !slices.Equal(s.ViewDraft().Changed, []string{"arch"}) {
-		t.Errorf("the draft is %+v", s.ViewDraft())
+	if !slices.Equal(s.Editor().ViewDraft().Changed, []string{"arch"}) {
+		t.Errorf("the draft is %+v", s.Editor().ViewDraft())
 	}
 }
 
@@ -61,7 +61,7 @@ func TestErasureKeepsTheRestOfAList(t *testing.T) {
 	s.must(err)
 	found := s.Scrub(who, s.now)
 	record, err := event.Encode(s.Wedding)
-	if s.must(err); len(found) == 0 || strings.Contains(string(record), "cars.test") || !strings.Contains(s.List(), dinner) {
+	if s.must(err); len(found) == 0 || strings.Contains(string(record), "cars.test") || !strings.Contains(s.Snapshot().List(), dinner) {
 		t.Errorf("found %v, and kept %s", found, record)
 	}
 	s.wantTimes("pick-up 13:00, erased 15:30, dinner 19:00")

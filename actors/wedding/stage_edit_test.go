@@ -22,7 +22,7 @@ func sheetStage(tb testing.TB, start string, all items) *stage {
 	tb.Helper()
 	s := newStage(tb, 300*24*time.Hour, "email")
 	s.join("dj", "2", "email")
-	s.Obey(s)
+	s.SetPolicy(s)
 	s.set(`{"start":"` + start + `","timeZone":"Europe/Berlin"}`)
 	s.edit(all)
 	return s
@@ -32,7 +32,7 @@ func sheetStage(tb testing.TB, start string, all items) *stage {
 func (s *stage) apply(changes facts.Changes, err error) (all []*facts.Statement) {
 	s.t.Helper()
 	s.must(err)
-	announcements, err := s.Announce(changes)
+	announcements, err := s.Editor().Announce(changes)
 	s.must(err)
 	for _, a := range announcements {
 		s.seq++
@@ -74,7 +74,7 @@ func (s *stage) patch(changes facts.Changes, err error) map[string]*event.Weddin
 
 // offer routes a statement to a participant's first method.
 func (s *stage) offer(id string, st *facts.Statement) messaging.Verdict {
-	return s.Route(s, []tracking.Address{s.methods[id][0].Address}, s.ParticipantByID(id).Owner, st, s.now)
+	return s.Route(s, []tracking.Address{s.methods[id][0].Address}, s.Participants.ParticipantByID(id).Owner, st, s.now)
 }
 
 // begin starts the attempt of a pending message.
@@ -100,7 +100,7 @@ func (s *stage) set(object string) map[string]*event.WeddingSummary {
 
 func (s *stage) edit(all items) map[string]*event.WeddingSummary {
 	s.t.Helper()
-	return s.patch(s.EditItems(all, nil))
+	return s.patch(s.Schedule().EditItems(all, nil))
 }
 
 // listFrom merges a list that a supplier publishes.

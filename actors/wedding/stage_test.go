@@ -89,7 +89,7 @@ func (s *stage) move(to time.Time) event.Content {
 
 // route makes a delivery pending. An integration's name is its kind, followed by its supplier's one-digit ID.
 func (s *stage) route(c event.Content, integration string) {
-	r := s.Recipient(tracking.Address{Integration: integration})
+	r := s.Recipients.Ensure(tracking.Address{Integration: integration})
 	r.Owner, r.Personal = facts.Owner{"supplierId": integration[len(integration)-1:]}, !strings.HasPrefix(integration, tracking.KindSystem)
 	r.Routed(c)
 }
@@ -98,7 +98,7 @@ func (s *stage) report(c event.Content, integration string, step messaging.Step,
 	to := tracking.Address{Integration: integration}
 	s.Report(&messaging.Report{Step: step, To: []tracking.Address{to}, Content: c, Outcome: outcome, Reason: reason}, s.now)
 	if outcome == event.Dead {
-		s.Undelivered(s.PersonKey(s.Peek(to)), to)
+		s.Reminder().Undelivered(s.Tracker().PersonKey(s.Recipients.Peek(to)), to)
 	}
 }
 
@@ -116,7 +116,7 @@ func (s *stage) fail(c event.Content, integration string, outcome event.Outcome,
 func (s *stage) answer(person string, declined bool) {
 	s.t.Helper()
 	s.now = s.now.Add(time.Second)
-	if err := s.Answer(person, s.Version, answers.Answer{Declined: declined, Via: "link", At: s.now}); err != nil {
+	if err := s.Book().Answer(person, s.Version, answers.Answer{Declined: declined, Via: "link", At: s.now}); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -125,14 +125,14 @@ func (s *stage) answer(person string, declined bool) {
 func (s *stage) runUntil(end time.Time) {
 	s.t.Helper()
 	for range 1000 {
-		next, notices := s.Remind(s, s.policy, s.now), slices.Clone(s.Notices)
-		s.Sent(s.Notified)
+		next, notices := s.Reminder().Remind(s.Bind(s), s.policy, s.now), slices.Clone(s.Notices)
+		s.Queue().Sent(s.Notified)
 		s.log = append(s.log, notices...)
 		for _, n := range notices {
 			if n.Kind != messaging.NoticeReminder {
 				continue
 			}
-			c := s.Message(n, s.now).Content
+			c := s.Messenger().Message(n, s.now).Content
 			s.report(c, n.To.Integration, messaging.StepBegin, "", "")
 			s.report(c, n.To.Integration, messaging.StepDelivered, "", "")
 		}

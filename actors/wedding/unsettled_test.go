@@ -38,14 +38,14 @@ func (s *stage) publish(pause time.Duration, id, eventType, payload string) even
 func (s *stage) sendUpdates() []messaging.Notice {
 	all := s.updates(0)
 	for _, n := range all {
-		c := s.Message(n, s.now).Content
+		c := s.Messenger().Message(n, s.now).Content
 		if slices.Contains(s.broken, n.To.Integration) {
 			s.fail(c, n.To.Integration, event.Dead, "smtp_554")
 		} else {
 			s.deliver(c, n.To.Integration)
 		}
 	}
-	s.Sent(s.Notified)
+	s.Queue().Sent(s.Notified)
 	return all
 }
 
@@ -84,7 +84,7 @@ func TestEditsForOthersPutOffNoIntroduction(t *testing.T) {
 	t.Parallel()
 	s := keptStage(t, nil)
 	s.join("cake", "3", "email")
-	s.ParticipantByID("cake").Notify = new(true)
+	s.Participants.ParticipantByID("cake").Notify = new(true)
 	var sent []messaging.Notice
 	for minute := range 4 {
 		s.edit(items{"set": {Title: "Set", Time: fmt.Sprint("21:0", minute), Participants: only("dj")}})
@@ -101,7 +101,7 @@ func TestEndlessAdjustmentsPutOffNoDelay(t *testing.T) {
 	began := s.now
 	var sent []messaging.Notice
 	for minutes := 1; len(sent) == 0 && minutes < 60; minutes++ { // one each second
-		s.patch(s.RunLate(runsheet.Delay{Minutes: minutes, From: "dance"}, s.now))
+		s.patch(s.Schedule().RunLate(runsheet.Delay{Minutes: minutes, From: "dance"}, s.now))
 		sent = s.sendUpdates()
 	}
 	if waited := s.now.Sub(began); len(sent) != 1 || waited != 31*time.Second || !sent[0].News.Since.Equal(s.now) {
@@ -114,11 +114,11 @@ func TestOnlyTheFirstMessageIsNews(t *testing.T) {
 	s := keptStage(t, nil)
 	ask := func(id, integration string, news bool) {
 		t.Helper()
-		s.must(s.AskAgain(s, id, s.now))
+		s.must(s.Reminder().AskAgain(s.Bind(s), id, s.now))
 		if len(s.Notices) != 1 || s.Notices[0].To.Integration != integration || (s.Notices[0].News != nil) != news {
 			t.Errorf("asking %s again sends %+v; want one message by %s, with news: %v", id, s.Notices, integration, news)
 		}
-		s.Sent(s.Notified)
+		s.Queue().Sent(s.Notified)
 	}
 	s.publish(0, "move", "timeline.updated", `{"venue":"Glasshouse"}`)
 	accepted := s.now
@@ -129,7 +129,7 @@ func TestOnlyTheFirstMessageIsNews(t *testing.T) {
 	ask("dj", "email2", false)      // the DJ has it
 	ask("florist", "email1", false) // its failure has been counted
 
-	s.ParticipantByID("dj").Notify = new(false)
+	s.Participants.ParticipantByID("dj").Notify = new(false)
 	s.publish(time.Minute, "back", "timeline.updated", `{"venue":"Stables"}`)
 	ask("dj", "email2", true) // nothing else has brought it
 }

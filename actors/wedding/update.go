@@ -23,14 +23,14 @@ func (w *Wedding) Complete(payload Payload, s *facts.Statement) bool {
 	more := map[string]string{}
 	date := facts.ParseMoment(cmp.Or(stated[facts.Start], stated[facts.Date]))
 	lacksTime := date.AllDay || stated[facts.Date] != ""
-	repeatsDay := stated[facts.Start] == "" && facts.DateOf(date.Text) == facts.DateOf(w.Start().Text)
-	if start := w.facts().KeepTimeOfDay(date); lacksTime && !repeatsDay && start != "" {
+	repeatsDay := stated[facts.Start] == "" && facts.DateOf(date.Text) == facts.DateOf(w.Facts.Start().Text)
+	if start := w.Facts.KeepTimeOfDay(date); lacksTime && !repeatsDay && start != "" {
 		more[facts.Start] = start
 		if values[facts.Start]+values[facts.Date] != "" { // it is not just proposed
 			values[facts.Start] = start
 		}
 	}
-	maps.Copy(more, w.facts().Consequences(values))
+	maps.Copy(more, w.Facts.Consequences(values))
 	for _, name := range slices.Sorted(maps.Keys(more)) {
 		facts.SetField(payload, name, more[name], "")
 	}
@@ -43,13 +43,13 @@ func (w *Wedding) Check(payload Payload, s *facts.Statement, now time.Time) map[
 	s = w.Interpret(s)
 	maps.Copy(problems, s.Problems)
 	values := s.Values()
-	start := w.facts().Local(cmp.Or(values[facts.Start], values[facts.Date]))
-	isNewest := s.Stamp.After(w.facts().ClaimOf(facts.Start).Stamp)
-	if isNewest && w.facts().MovesToPast(start.Text, now) {
+	start := w.Facts.Local(cmp.Or(values[facts.Start], values[facts.Date]))
+	isNewest := s.Stamp.After(w.Facts.ClaimOf(facts.Start).Stamp)
+	if isNewest && w.Facts.MovesToPast(start.Text, now) {
 		problems[facts.Start] = fmt.Sprintf("%s is in the past, but the wedding is still to come; correct the date, or let a planner confirm it", start.Text)
 	}
 	if start.IsZero() {
-		start = w.Start()
+		start = w.Facts.Start()
 	}
 	if end := facts.ParseMoment(values[facts.End]); isNewest && !end.IsZero() && !end.AllDay && !end.After(start.Time) {
 		problems[facts.End] = fmt.Sprintf("endTime %s must be after the start, %s", end.Text, start.Text)
@@ -63,18 +63,13 @@ func (w *Wedding) Check(payload Payload, s *facts.Statement, now time.Time) map[
 	return problems
 }
 
-// MovesToPast reports whether a start is on a day that is over, although the wedding is still to come.
-func (w *Wedding) MovesToPast(start string, now time.Time) bool {
-	return w.facts().MovesToPast(start, now)
-}
-
 // revivalProblem returns the problem of a statement that leaves open whether a cancelled wedding takes place after all, or "".
 func (w *Wedding) revivalProblem(payload Payload, s *facts.Statement, start event.Moment) string {
-	if w.Status() != facts.Cancelled || w.Start().IsZero() || !s.Stamp.After(w.facts().ClaimOf(facts.Status).Stamp) {
+	if w.Facts.Status() != facts.Cancelled || w.Facts.Start().IsZero() || !s.Stamp.After(w.Facts.ClaimOf(facts.Status).Stamp) {
 		return ""
 	}
 	stated, _ := fact.Text.Read(payload[facts.Status]) // any other value is the product's own
-	sameDay := facts.DayOf(start).Equal(facts.DayOf(w.Start()))
+	sameDay := facts.DayOf(start).Equal(facts.DayOf(w.Facts.Start()))
 	switch {
 	case s.Values()[facts.Status] == facts.Planned && stated != facts.Planned && sameDay:
 		return "the wedding is cancelled, and already had this date; " + facts.HowToRevive
@@ -90,11 +85,11 @@ func (w *Wedding) capacityProblem(payload Payload, s *facts.Statement) string {
 		return ""
 	}
 	room, _ := fact.Text.Read(payload[facts.Room]) // the statement has the problem of an unreadable one
-	if own := w.facts().Value(facts.Room); room != "" && own != "" && !facts.SamePlace(room, own) {
+	if own := w.Facts.Value(facts.Room); room != "" && own != "" && !facts.SamePlace(room, own) {
 		return fmt.Sprintf("the capacity is that of the room %q, but the wedding is in %q; to move it, publish event.details", room, own)
 	}
 	from, _ := fact.Time.Read(payload["effectiveFrom"]) // it is optional
-	if day := facts.DateOf(w.Start().Text); day != "" && facts.DateOf(from) > day {
+	if day := facts.DateOf(w.Facts.Start().Text); day != "" && facts.DateOf(from) > day {
 		return fmt.Sprintf("the capacity applies from %s, but the wedding is on %s; publish it only for later weddings", facts.DateOf(from), day)
 	}
 	return ""
@@ -102,9 +97,9 @@ func (w *Wedding) capacityProblem(payload Payload, s *facts.Statement) string {
 
 // Outdated returns the facts for which a statement has other values than the wedding, but is too old to change them.
 func (w *Wedding) Outdated(s *facts.Statement) (names []string) {
-	current := w.facts().Values()
+	current := w.Facts.Values()
 	for name, value := range w.Interpret(s).Values() {
-		if w.facts().ClaimOf(name).Stamp.After(s.Stamp) && !facts.Same(name, value, current[name]) {
+		if w.Facts.ClaimOf(name).Stamp.After(s.Stamp) && !facts.Same(name, value, current[name]) {
 			names = append(names, name)
 		}
 	}

@@ -42,16 +42,16 @@ func (w *Wedding) dismissVacancy(name string) {
 
 // closeVacancies removes the vacancies that have been filled.
 func (w *Wedding) closeVacancies() {
-	w.Vacancies = slices.DeleteFunc(w.Vacancies, func(v vacancy) bool { return v.filledBy(w.Active()) })
+	w.Vacancies = slices.DeleteFunc(w.Vacancies, func(v vacancy) bool { return v.filledBy(w.Participants.Active()) })
 }
 
 // vacancyProblems returns a problem for each vacancy, unless the wedding is cancelled.
 func (w *Wedding) vacancyProblems() (all []facts.Problem) {
-	if w.Status() == facts.Cancelled {
+	if w.Facts.Status() == facts.Cancelled {
 		return nil
 	}
 	for _, v := range w.Vacancies {
-		if v.filledBy(w.Active()) { // an event has brought its supplier back
+		if v.filledBy(w.Participants.Active()) { // an event has brought its supplier back
 			continue
 		}
 		all = append(all, facts.Problem{

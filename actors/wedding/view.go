@@ -66,7 +66,7 @@ type FactView struct {
 }
 
 // Outline returns a View with only the current values, for lists.
-func (w *Wedding) Outline() *View { return w.outline(w.snapshot().ValuesWithList()) }
+func (w *Wedding) Outline() *View { return w.outline(w.Snapshot().ValuesWithList()) }
 
 func (w *Wedding) outline(values map[string]string) *View {
 	return &View{
@@ -87,8 +87,8 @@ func (w *Wedding) outline(values map[string]string) *View {
 		Schedule:      json.RawMessage(values[facts.Schedule]),
 		Address:       values[facts.Address],
 		Status:        values[facts.Status],
-		Postponed:     w.Postponed(),
-		PostponedFrom: w.facts().PostponedFrom(),
+		Postponed:     w.Facts.Postponed(),
+		PostponedFrom: w.Facts.PostponedFrom(),
 		Agency:        w.Agency,
 	}
 }
@@ -99,21 +99,21 @@ func (w *Wedding) View(owner facts.Owner) *View {
 	if w.PlannedBy(owner) {
 		owner = nil
 	}
-	values := w.snapshot().ValuesWithList()
+	values := w.Snapshot().ValuesWithList()
 	v := w.outline(values)
 	v.Facts = map[string]FactView{}
-	v.Cleared = w.snapshot().Cleared()
+	v.Cleared = w.Snapshot().Cleared()
 	v.RunSheet = w.RunSheet(owner)
-	v.BookingCancelled = w.Withdrawn(owner)
+	v.BookingCancelled = w.Snapshot().Withdrawn(owner)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		switch c := w.facts().ClaimOf(name); {
+		switch c := w.Facts.ClaimOf(name); {
 		case c.Value == "" && name != facts.Schedule || values[name] == "":
 		case facts.IsBooking(name):
 			v.addBooking(w, name, owner)
 		default:
 			f := facts.Declared(name)
 			view := FactView{Value: f.Type.Encode(values[name]), Source: c.Source, At: c.Stamp.Time()}
-			if previous := w.facts().Previous(name); previous.Value != "" && (name != facts.Schedule || c == w.Facts[name].Current()) {
+			if previous := w.Facts.Previous(name); previous.Value != "" && (name != facts.Schedule || c == w.Facts[name].Current()) {
 				view.Previous = f.Type.Encode(previous.Value)
 			}
 			if len(owner) > 0 { // the rest names another supplier's integration or a user
@@ -123,7 +123,7 @@ func (w *Wedding) View(owner facts.Owner) *View {
 		}
 	}
 	if len(owner) == 0 {
-		v.Unread = w.remarks().Unread()
+		v.Unread = w.RemarkLog().Unread()
 		v.Conflicts = w.Conflicts()
 		v.Problems = append(w.Recovery.problems(), w.problems()...)
 		v.Unreviewed = w.Recovery.Gap
@@ -134,7 +134,7 @@ func (w *Wedding) View(owner facts.Owner) *View {
 func (v *View) addBooking(w *Wedding, name string, viewer facts.Owner) {
 	b := Booking{ID: facts.BookingID(name), Fact: name, Status: w.Facts[name].Current().Value}
 	visible := len(viewer) == 0 || viewer.Couple() != ""
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if slices.Contains(p.Bookings, name) {
 			b.Participant, visible = p.ID, visible || p.Owner.Includes(viewer)
 		}

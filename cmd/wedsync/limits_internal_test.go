@@ -27,7 +27,7 @@ var internalLimits = strings.Fields(`
 	icalendar.maxZoneParts privacy.maxNumberDigits
 	table.maxTextBytes table.MaxUnpacked table.maxXMLDepth webhook.maxSecretBytes weddings.MaxBytes keeper.maxUnpacked
 	email.maxPassages weddings.maxWords replies.maxYesBytes window.maxWindows ws.maxJoin ws.maxReady
-	actors.Config.Hold actors.Config.HoldBytes
+	actors.Config.Buffer actors.Config.BufferBytes
 	core.maxSighted delivery.maxMailIdle delivery.maxMailsPerConnection facts.maxDetails icalendar.maxChanges
 	integration.maxMemory mirror.maxHeldMarks outbox.maxBacklog outbox.maxPurges shard.maxEarlyEvents shard.maxOpenEvents
 	ws.Config.MaxRecoverBytes

@@ -113,7 +113,7 @@ func mayCreateWedding(c *access.Caller, id string) bool {
 // An agency means one of the product's suppliers only if she is that participant already, or if it names her as the owner
 // and she works or has worked on one of its weddings.
 func (a *API) resolveOwner(ctx context.Context, w *wedding.Wedding, p *team.Participant, named bool) (facts.Owner, error) {
-	agency, owner, present := callerOf(ctx).Agency(), p.Owner, w.ParticipantByID(p.ID)
+	agency, owner, present := callerOf(ctx).Agency(), p.Owner, w.Participants.ParticipantByID(p.ID)
 	agencysOwn := present != nil && event.AgencyOf(present.Owner) != ""
 	switch {
 	case agency == "" && !named && agencysOwn:

@@ -225,7 +225,7 @@ func TestRemindersFollowTheOrderOfAddresses(t *testing.T) {
 	testkit.Eventually(t, "the wedding to know of both messages", func() (int, bool) {
 		w, err := d.weddings.Get(t.Context(), "c1")
 		must(t, err)
-		return len(w.Recipients), len(slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool { return len(r.Holds) == 0 })) == 2
+		return len(w.Recipients), len(slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool { return len(r.Delivered) == 0 })) == 2
 	})
 	into[messaging.Row](t, d.act("POST", "weddings/c1/recipients/b7/ask", ""))
 	sent("sms", 2)

@@ -67,7 +67,7 @@ func (a *API) addDraftItems(ctx context.Context, in *weddingBodyInput[ItemSource
 		} else if err := f.read(source); err != nil {
 			return editing.Draft{}, err
 		}
-		return w.EditDraft(f.edit)
+		return w.Editor().EditDraft(f.edit)
 	})
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ type draftFiller struct {
 }
 
 func newDraftFiller(w *wedding.Wedding, defaultZone string) *draftFiller {
-	return &draftFiller{w: w, edit: w.ViewDraft().Edit(), defaultZone: defaultZone}
+	return &draftFiller{w: w, edit: w.Editor().ViewDraft().Edit(), defaultZone: defaultZone}
 }
 
 // fact returns the text of a fact as the draft has it.
@@ -96,7 +96,7 @@ func (f *draftFiller) fact(name string) (text string) {
 		return text
 	}
 	if name == facts.Start {
-		return f.w.Start().Text
+		return f.w.Facts.Start().Text
 	}
 	return f.w.Facts[name].Current().Value
 }
@@ -149,7 +149,7 @@ func (f *draftFiller) read(source ItemSource) error {
 // may be one, so it does not search.
 func (f *draftFiller) knownNames() func(string) bool {
 	known := map[string]bool{}
-	for _, p := range f.w.Active() {
+	for _, p := range f.w.Participants.Active() {
 		first, _, _ := strings.Cut(p.Name, " ")
 		for _, name := range []string{p.Name, first, p.Role} {
 			known[facts.Fold(name)] = name != ""
@@ -178,7 +178,7 @@ func (f *draftFiller) itemOf(read schedule.Item) runsheet.Item {
 
 // role returns the wedding's spelling of a role, or "" if no participant has it.
 func (f *draftFiller) role(name string) string {
-	for _, p := range f.w.Active() {
+	for _, p := range f.w.Participants.Active() {
 		if p.Role != "" && team.SameRole(p.Role, name) {
 			return p.Role
 		}
@@ -189,7 +189,7 @@ func (f *draftFiller) role(name string) string {
 // participant returns the ID of the only participant whose name is the given one or begins with it, or "".
 func (f *draftFiller) participant(name string) string {
 	var found []string
-	for _, p := range f.w.Active() {
+	for _, p := range f.w.Participants.Active() {
 		switch own := facts.Fold(p.Name); {
 		case own == facts.Fold(name):
 			return p.ID

@@ -13,7 +13,7 @@ const checkGuessedRole = "The role was guessed from the title. Check it, because
 // proposeRoles gives each new, timed item without participants the hired roles in its title, and marks or notes that. An item that the draft
 // already had keeps its roles, because the planner may have taken one off it.
 func (f *draftFiller) proposeRoles(mark bool) {
-	existing := f.w.ViewDraft().Items
+	existing := f.w.Editor().ViewDraft().Items
 	var proposals []string
 	for i := range f.edit.Items {
 		item := &f.edit.Items[i]
@@ -45,7 +45,7 @@ func (f *draftFiller) guessRoles(item *runsheet.DraftItem) (roles []string) {
 	if !namesNobody || item.Time == "" {
 		return nil
 	}
-	for _, p := range f.w.Active() {
+	for _, p := range f.w.Participants.Active() {
 		if item.TitleNames(p.Role) && !slices.Contains(roles, f.role(p.Role)) {
 			roles = append(roles, f.role(p.Role))
 		}

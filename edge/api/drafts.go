@@ -39,7 +39,7 @@ func (a *API) getDraft(ctx context.Context, in *weddingInput) (*body[*editing.Dr
 	if err != nil {
 		return nil, err
 	}
-	return &body[*editing.DraftView]{w.ViewDraft()}, nil
+	return &body[*editing.DraftView]{w.Editor().ViewDraft()}, nil
 }
 
 // putDraft is not audited, because a page calls it for every few keystrokes. Sending and discarding are.
@@ -49,10 +49,10 @@ func (a *API) putDraft(ctx context.Context, in *weddingBodyInput[editing.DraftEd
 		return nil, err
 	}
 	view, err := a.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (editing.Draft, error) {
-		if in.Body.Revision != w.DraftRevision() {
+		if in.Body.Revision != w.Editor().DraftRevision() {
 			return editing.Draft{}, errDraftChanged(w, in.Body.Revision)
 		}
-		return w.EditDraft(in.Body)
+		return w.Editor().EditDraft(in.Body)
 	})
 	return &body[*editing.DraftView]{view}, err
 }
@@ -75,13 +75,13 @@ func (a *API) changeDraft(ctx context.Context, id string, edit func(*wedding.Wed
 			return nil, err
 		}
 		if err = a.cfg.Weddings.SaveDraft(ctx, w, draft); !errors.Is(err, facts.ErrChanged) {
-			return w.ViewDraft(), err
+			return w.Editor().ViewDraft(), err
 		}
 	}
 }
 
 func errDraftChanged(w *wedding.Wedding, revision uint64) error {
-	return problem.New(problem.PreconditionFailed, "the draft has revision %d, not %d; fetch it again and retry", w.DraftRevision(), revision)
+	return problem.New(problem.PreconditionFailed, "the draft has revision %d, not %d; fetch it again and retry", w.Editor().DraftRevision(), revision)
 }
 
 // draftChanges returns the changes that send the revision of a draft in raw.
@@ -90,7 +90,7 @@ func draftChanges(w *wedding.Wedding, raw json.RawMessage) (facts.Changes, error
 	if json.Unmarshal(raw, &revision) != nil {
 		return nil, &event.FieldError{Field: draftField, Reason: "must be the revision of the wedding's draft"}
 	}
-	changes, err := w.DraftChanges(revision)
+	changes, err := w.Editor().DraftChanges(revision)
 	if errors.Is(err, facts.ErrChanged) {
 		err = errDraftChanged(w, revision)
 	}

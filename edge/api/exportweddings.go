@@ -46,7 +46,7 @@ func (a *API) exportWeddings(ctx context.Context, _ *struct{}) (*csvOutput, erro
 }
 
 func (a *API) exportedRows(ctx context.Context, w *wedding.Wedding) [][]any {
-	v, suppliers := w.View(nil), lists.Map(w.Active(), func(p *team.Participant) resource.Participant { return a.participantView(ctx, w, p) })
+	v, suppliers := w.View(nil), lists.Map(w.Participants.Active(), func(p *team.Participant) resource.Participant { return a.participantView(ctx, w, p) })
 	if v.Postponed && v.Status != facts.Cancelled {
 		v.Status = facts.Postponed
 	}

@@ -195,7 +195,7 @@ func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry, ow
 		if !c.Plans() {
 			row = row.ForOwner()
 		}
-		row.BookingCancelled = w.Withdrawn(owner)
+		row.BookingCancelled = w.Snapshot().Withdrawn(owner)
 		items[i] = foundWedding(row)
 	})
 	return slices.DeleteFunc(items, func(w foundWedding) bool { return w.ID == "" }), err

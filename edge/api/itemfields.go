@@ -64,7 +64,7 @@ func (c scheduleChanges) read() (items map[string]itemFields, err error) {
 
 // itemsOf returns a wedding's items by ID, as an owner sees them. The ceremony is always among them.
 func itemsOf(w *wedding.Wedding, viewer facts.Owner) map[string]runsheet.ScheduledItem {
-	ceremony, _ := w.Item(facts.Ceremony)
+	ceremony, _ := w.Schedule().Item(facts.Ceremony)
 	all := map[string]runsheet.ScheduledItem{facts.Ceremony: {ID: facts.Ceremony, Item: ceremony}}
 	for _, item := range w.RunSheet(viewer).Items {
 		all[item.ID] = item
@@ -96,7 +96,7 @@ func itemChanges(w *wedding.Wedding, author facts.Owner, given map[string]itemFi
 		}
 		edits[id] = &item
 	}
-	return w.EditItems(edits, author)
+	return w.Schedule().EditItems(edits, author)
 }
 
 // read returns the item that the fields define in place of old. Its error is an *event.FieldError.
@@ -152,7 +152,7 @@ func (f itemFields) read(w *wedding.Wedding, old runsheet.ScheduledItem, partial
 // current ones whom the supplier cannot see. Any other ID is refused alike, so that the supplier cannot probe for it.
 func withHidden(w *wedding.Wedding, supplier facts.Owner, given, current []string) (all []string, err error) {
 	own := func(id string) bool {
-		p := w.ParticipantByID(id)
+		p := w.Participants.ParticipantByID(id)
 		return p != nil && p.Owner.Includes(supplier)
 	}
 	for _, id := range given {

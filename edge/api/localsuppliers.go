@@ -135,7 +135,7 @@ func (l Local) CompleteSuppliers(ctx context.Context, suppliers []*Supplier) err
 
 // complete adds the details in one wedding. A supplier with a name needs no further wedding.
 func (s *Supplier) complete(w *wedding.Wedding) {
-	for _, p := range w.ParticipantsOf(s.Owner.String()) {
+	for _, p := range w.Participants.ParticipantsOf(s.Owner.String()) {
 		if s.Channels == nil {
 			s.Channels = p.Channels
 		}
@@ -183,9 +183,9 @@ func (a *API) readinessOf(ctx context.Context, dir wedding.Directory, found *Wed
 	} else if err != nil {
 		return nil, err
 	}
-	r := cmp.Or(w.Readiness(dir, func(string) string { return "" }),
+	r := cmp.Or(w.Checker().Readiness(w.Bind(dir), func(string) string { return "" }),
 		&readiness.Readiness{ID: found.ID, Couple: found.Couple, Start: found.Start, Place: found.Place, Status: found.Status})
-	if w.Over(a.cfg.Now()) {
+	if w.Snapshot().Over(a.cfg.Now()) {
 		r = &readiness.Readiness{ID: r.ID, Couple: r.Couple, Start: r.Start, Place: r.Place, Status: r.Status, People: r.People, Confirmed: r.Confirmed}
 	}
 	return r, nil

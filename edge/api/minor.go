@@ -47,7 +47,7 @@ func (a *API) audience(ctx context.Context, in *patchWeddingInput, w *wedding.We
 	if err := requirePlanner(ctx, "only the planner decides who must confirm a change"); err != nil {
 		return nil, err
 	}
-	audience, err := w.Audience(rows)
+	audience, err := w.Book().Audience(rows)
 	if err != nil {
 		return nil, &event.FieldError{Field: confirmField, Reason: err.Error()}
 	}

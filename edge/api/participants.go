@@ -81,7 +81,7 @@ func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[pag
 		return nil, err
 	}
 	var items []resource.Participant
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if seesParticipant(callerOf(ctx).Caller, viewer, p) {
 			items = append(items, a.participantView(ctx, w, p))
 		}
@@ -94,7 +94,7 @@ func (a *API) getParticipant(ctx context.Context, in *getParticipantInput) (*bod
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if p.ID == in.Participant && seesParticipant(callerOf(ctx).Caller, viewer, p) {
 			return &body[resource.Participant]{a.participantView(ctx, w, p)}, nil
 		}
@@ -122,8 +122,8 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*bod
 	if err != nil {
 		return nil, err
 	}
-	if at := slices.IndexFunc(w.Active(), func(stored *team.Participant) bool { return stored.ID == p.ID }); at >= 0 {
-		p = *w.Active()[at] // it may have kept its channels
+	if at := slices.IndexFunc(w.Participants.Active(), func(stored *team.Participant) bool { return stored.ID == p.ID }); at >= 0 {
+		p = *w.Participants.Active()[at] // it may have kept its channels
 	}
 	return &body[resource.Participant]{a.participantView(ctx, w, &p)}, nil
 }
@@ -158,7 +158,7 @@ func (a *API) storeParticipant(ctx context.Context, in *putParticipantInput) (p 
 
 // confine refuses the channels that a participant whom an agency adds does not have already.
 func (a *API) confine(w *wedding.Wedding, p *team.Participant) error {
-	has := cmp.Or(w.ParticipantOf(p.Owner), &team.Participant{Owner: p.Owner}).ChannelsOrDefault()
+	has := cmp.Or(w.Participants.ParticipantOf(p.Owner), &team.Participant{Owner: p.Owner}).ChannelsOrDefault()
 	if at := slices.IndexFunc(p.Channels, func(channel string) bool { return !slices.Contains(has, channel) }); at >= 0 {
 		return &event.FieldError{Field: "channels", Reason: fmt.Sprintf("an agency cannot choose the channel %q; leave the channels out", p.Channels[at])}
 	}

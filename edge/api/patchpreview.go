@@ -37,15 +37,15 @@ type WeddingClash struct {
 // previewPatch returns the result of a dry run. It changes the plan's copy of the wedding. messages is only for a planner.
 func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (out PatchedWedding, err error) {
 	out = PatchedWedding{DryRun: true, Proposed: p.Proposed, Notified: []NotifiedRecipient{}, Unreached: []string{}}
-	participants := slices.DeleteFunc(p.wedding.Active(), func(one *team.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
+	participants := slices.DeleteFunc(p.wedding.Participants.Active(), func(one *team.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
 	reached := map[string]bool{}
 	told := map[string]bool{} // by person
 	assessed := p.wedding.Assess(a.cfg.Weddings.Directory())
 	for _, n := range a.cfg.Weddings.PreviewPatch(p.wedding, p.Events, p.Channels) {
 		item := NotifiedRecipient{Integration: n.Integration, Recipient: n.To, Channel: n.Channel, Type: n.Type}
-		participant := p.wedding.ParticipantOf(n.Owner)
+		participant := p.wedding.Participants.ParticipantOf(n.Owner)
 		if participant == nil {
-			participant = p.wedding.ParticipantOn(n.Channel)
+			participant = p.wedding.Participants.ParticipantOn(n.Channel)
 		}
 		if participant != nil {
 			item.Participant, reached[participant.ID] = participant.ID, true
@@ -93,9 +93,9 @@ func (a *API) clashes(ctx context.Context, w *wedding.Wedding, participants []*t
 	c, all := callerOf(ctx).Caller, []WeddingClash{}
 	err := a.cfg.Weddings.EachClash(ctx, w, participants, func(p *team.Participant, other *wedding.Entry, there *team.Participant) {
 		if viewer, ok := viewerOf(c, other); ok && seesParticipant(c, viewer, there) {
-			all = append(all, WeddingClash{p.ID, other.ID, other.Couple, other.Start, a.sharedDate(ctx, w.WorkDates(p), other, there)})
+			all = append(all, WeddingClash{p.ID, other.ID, other.Couple, other.Start, a.sharedDate(ctx, w.Snapshot().WorkDates(p), other, there)})
 		} else if c.Agency() != "" {
-			all = append(all, WeddingClash{Participant: p.ID, Date: a.sharedDate(ctx, w.WorkDates(p), other, there)})
+			all = append(all, WeddingClash{Participant: p.ID, Date: a.sharedDate(ctx, w.Snapshot().WorkDates(p), other, there)})
 		}
 	})
 	return all, err
@@ -109,7 +109,7 @@ func (l Local) Clashes(ctx context.Context, id, participant string) (all []Weddi
 		if err != nil {
 			return err
 		}
-		if p := w.ParticipantByID(participant); p != nil {
+		if p := w.Participants.ParticipantByID(participant); p != nil {
 			all, err = l.api.clashes(ctx, w, []*team.Participant{p})
 		}
 		return err
@@ -120,7 +120,7 @@ func (l Local) Clashes(ctx context.Context, id, participant string) (all []Weddi
 // sharedDate returns the first of some dates on which a participant also works at another wedding.
 func (a *API) sharedDate(ctx context.Context, dates []string, other *wedding.Entry, there *team.Participant) string {
 	if w, err := a.cfg.Weddings.Get(ctx, other.ID); err == nil { // if it has just been erased, its day will do
-		busy := w.WorkDates(there)
+		busy := w.Snapshot().WorkDates(there)
 		if at := slices.IndexFunc(dates, func(date string) bool { return slices.Contains(busy, date) }); at >= 0 {
 			return dates[at]
 		}

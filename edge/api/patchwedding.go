@@ -227,7 +227,7 @@ func checkVersion(ifMatch string, version uint64, exists bool) error {
 // shows reports whether the caller may know about one of the plan's channels. A supplier's channel reveals that
 // the supplier works on the wedding.
 func (p *patchPlan) shows(channel string) bool {
-	participant := p.wedding.ParticipantOn(channel)
+	participant := p.wedding.Participants.ParticipantOn(channel)
 	return participant == nil || p.who.Reaches(channel) || seesParticipant(p.who, p.viewer, participant)
 }
 

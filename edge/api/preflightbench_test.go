@@ -45,16 +45,16 @@ func seasonWedding(number int, now time.Time) (*wedding.Wedding, error) {
 		if err := w.SetParticipant(p, now); err != nil {
 			return nil, err
 		}
-		r := w.Recipient(tracking.Address{Integration: id, To: id + "@suppliers.example"})
+		r := w.Recipients.Ensure(tracking.Address{Integration: id, To: id + "@suppliers.example"})
 		r.Owner, r.Personal, r.DeliveredAt = p.Owner, true, now
 		r.Stated(event.Content{Facts: last.Facts})
 		if i%10 > 0 {
-			if err := w.Answer(p.PersonKey(), w.Version, answers.Answer{Via: "link", At: now}); err != nil {
+			if err := w.Book().Answer(p.PersonKey(), w.Version, answers.Answer{Via: "link", At: now}); err != nil {
 				return nil, err
 			}
 		}
 	}
-	w.Sent(w.Notified)
+	w.Queue().Sent(w.Notified)
 	return w, nil
 }
 

@@ -38,10 +38,10 @@ func (a *API) putAddress(ctx context.Context, in *addressInput) (_ *body[messagi
 	if row.Kind == tracking.KindSystem {
 		return nil, problem.New(problem.FieldInvalid, "row %q is a system, whose address is in its integration; use a participant's id", in.Row)
 	}
-	if w.Over(a.cfg.Now()) {
+	if w.Snapshot().Over(a.cfg.Now()) {
 		return a.afterAction(ctx, in.ID, in.Row, facts.ErrOver)
 	}
-	err = a.cfg.Contacts.Correct(ctx, a.editor(ctx, "the planner set the address"), w, w.ParticipantByID(row.ID), contacts.Correction(in.Body))
+	err = a.cfg.Contacts.Correct(ctx, a.editor(ctx, "the planner set the address"), w, w.Participants.ParticipantByID(row.ID), contacts.Correction(in.Body))
 	return a.afterAction(ctx, in.ID, in.Row, err)
 }
 

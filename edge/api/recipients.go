@@ -95,14 +95,14 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 	}
 	own := Recipients{Version: all.Version, Items: []messaging.Row{}, Unreviewed: all.Unreviewed}
 	for _, row := range all.Items {
-		p := w.ParticipantByID(row.Participant)
+		p := w.Participants.ParticipantByID(row.Participant)
 		foreign := p == nil || !p.Owner.Includes(viewer)
 		if foreign || row.Integration != "" && !a.reachable(c, row.Integration) {
 			continue
 		}
 		own.Items = append(own.Items, messaging.Row{
 			ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Participant: row.Participant, Integration: row.Integration,
-			State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing, Omitted: row.Omitted, Record: row.Record,
+			State: row.State, Reason: row.Reason, Delivered: row.Delivered, Missing: row.Missing, Omitted: row.Omitted, Record: row.Record,
 			CallTimes: row.CallTimes,
 		})
 	}
@@ -124,7 +124,7 @@ func (a *API) findRow(ctx context.Context, id, rowID string) (*wedding.Wedding, 
 	if err != nil {
 		return nil, messaging.Row{}, err
 	}
-	isParticipant := w.ParticipantByID(rowID) != nil // an integration may have the same ID
+	isParticipant := w.Participants.ParticipantByID(rowID) != nil // an integration may have the same ID
 	for _, row := range a.cfg.Weddings.Rows(w) {
 		if row.ID == rowID && (!isParticipant || row.Kind == tracking.KindParticipant) {
 			return w, row, nil
@@ -211,7 +211,7 @@ func (a *API) weddingHistory(ctx context.Context, in *weddingInput) (*body[page[
 			c.Value, c.Previous = "", ""
 		}
 		if _, known := undoable[c.Version]; !known {
-			_, err := w.Undo(c.Version)
+			_, err := w.Editor().Undo(c.Version)
 			undoable[c.Version] = err == nil
 		}
 		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), undoable[c.Version], c.Person, a.PersonName(c.Person)})

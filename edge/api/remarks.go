@@ -51,7 +51,7 @@ func (a *API) remarkRows(ctx context.Context, id string) (*wedding.Wedding, []me
 		return nil, nil, err
 	}
 	rows := a.cfg.Weddings.Rows(w)
-	return w, append(w.RemarkRows(rows), rows...), nil
+	return w, append(w.Table().RemarkRows(rows), rows...), nil
 }
 
 func (a *API) listRemarks(ctx context.Context, in *weddingInput) (*body[page[ListedRemark]], error) {

@@ -133,7 +133,7 @@ func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*c
 	action := map[bool]string{false: "wedding.item.put", true: "wedding.item.patch"}[partial]
 	return func(ctx context.Context, in *writeItemInput) (*changed[ChangedSchedule], error) {
 		return a.editSchedule(ctx, in.ItemEdit, action, in.Item, func(w *wedding.Wedding, author facts.Owner) (facts.Changes, error) {
-			if _, ok := w.Item(in.Item); partial && !ok {
+			if _, ok := w.Schedule().Item(in.Item); partial && !ok {
 				return nil, unknownItem(in.ID, in.Item)
 			}
 			if in.Body == nil { // a body of null must not remove the item
@@ -146,10 +146,10 @@ func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*c
 
 func (a *API) deleteItem(ctx context.Context, in *deleteItemInput) (*changed[ChangedSchedule], error) {
 	return a.editSchedule(ctx, in.ItemEdit, "wedding.item.delete", in.Item, func(w *wedding.Wedding, author facts.Owner) (facts.Changes, error) {
-		if _, ok := w.Item(in.Item); !ok {
+		if _, ok := w.Schedule().Item(in.Item); !ok {
 			return nil, unknownItem(in.ID, in.Item)
 		}
-		return w.EditItems(map[string]*runsheet.Item{in.Item: nil}, author)
+		return w.Schedule().EditItems(map[string]*runsheet.Item{in.Item: nil}, author)
 	})
 }
 
@@ -173,7 +173,7 @@ func (a *API) putDelay(ctx context.Context, in *delayInput) (*changed[ChangedSch
 		return nil, err
 	}
 	return a.editSchedule(ctx, ItemEdit{ScheduleEdit: in.ScheduleEdit}, action, detail, func(w *wedding.Wedding, _ facts.Owner) (facts.Changes, error) {
-		return w.RunLate(in.Body, a.cfg.Now())
+		return w.Schedule().RunLate(in.Body, a.cfg.Now())
 	})
 }
 

@@ -25,7 +25,7 @@ func (a *API) noteTold(ctx context.Context, in *rowInput) (_ *struct{}, err erro
 // supplierOfRow returns the present or removed participant with a row, or nil. A removed one is also found after her row has
 // gone, and by her own ID unless a replacement has it.
 func supplierOfRow(w *wedding.Wedding, row string) *team.Participant {
-	if p := w.ParticipantByID(row); p != nil {
+	if p := w.Participants.ParticipantByID(row); p != nil {
 		return p
 	}
 	for _, p := range slices.Backward(w.Participants) {

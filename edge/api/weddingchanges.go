@@ -138,7 +138,7 @@ func (c WeddingChanges) resolve(w *wedding.Wedding, author facts.Owner) (changes
 	case c[undoField] != nil && (misused || json.Unmarshal(c[undoField], &version) != nil):
 		err = &event.FieldError{Field: undoField, Reason: "must be a version, the only field of the body, and sent with an API key that is not bound to an owner"}
 	case c[undoField] != nil:
-		return w.Undo(version)
+		return w.Editor().Undo(version)
 	case c[draftField] != nil && misused:
 		err = &event.FieldError{Field: draftField, Reason: "must be the only change in the body, and sent with a planner's API key"}
 	case c[draftField] != nil:

@@ -106,7 +106,7 @@ func factOf(name string, view *wedding.View) string {
 
 // confirmsPast reports whether a row's start may be applied. It asks if that would move an upcoming wedding to a past day.
 func (im *importer) confirmsPast(r *ImportedRow, w *wedding.Wedding, view *wedding.View) bool {
-	if w.Version == 0 || w.Over(im.Now()) || !im.isPast(r) || !im.planner {
+	if w.Version == 0 || w.Snapshot().Over(im.Now()) || !im.isPast(r) || !im.planner {
 		return true
 	}
 	answer := im.ask(r, ImportQuestion{

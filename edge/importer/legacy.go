@@ -11,6 +11,6 @@ func (im *importer) lacksFirstContact(w *wedding.Wedding, p resource.Participant
 	if p.Email+p.Mobile == "" || im.Contacts.EverStored(p.Owner) {
 		return false
 	}
-	stored, entered := w.ParticipantOf(p.Owner), im.Recognize(p, nil)
+	stored, entered := w.Participants.ParticipantOf(p.Owner), im.Recognize(p, nil)
 	return stored != nil && entered.SamePerson(&p) && len(im.Weddings.Directory().Methods(w, stored)) == 0
 }

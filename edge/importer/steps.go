@@ -40,13 +40,13 @@ func (im *importer) planMessages(r *ImportedRow, w *wedding.Wedding, changes []I
 	var introductions []ImportMessage
 	informed := map[string]bool{} // by owner
 	for _, row := range im.Weddings.Rows(w) {
-		p := w.ParticipantByID(row.Participant)
+		p := w.Participants.ParticipantByID(row.Participant)
 		if p == nil || row.Kind != tracking.KindParticipant {
 			continue
 		}
 		m := ImportMessage{Participant: p.ID, Name: row.Name, Address: cmp.Or(row.Email(), row.Phone), About: aboutDetails}
-		assumed := row.State == tracking.NotNotified && len(row.Holds) == 0 && !p.Loaded.IsZero()
-		informed[p.Owner.String()] = len(row.Holds) > 0 || row.State != tracking.NotNotified && row.State != tracking.Unreachable
+		assumed := row.State == tracking.NotNotified && len(row.Delivered) == 0 && !p.Loaded.IsZero()
+		informed[p.Owner.String()] = len(row.Delivered) > 0 || row.State != tracking.NotNotified && row.State != tracking.Unreachable
 		if slices.Contains(r.leaves, p.ID) {
 			m.About = "No longer needed"
 			r.Messages = append(r.Messages, m)
@@ -60,7 +60,7 @@ func (im *importer) planMessages(r *ImportedRow, w *wedding.Wedding, changes []I
 			continue
 		}
 		m.Name = "The couple or your team"
-		if p := w.ParticipantByID(m.Participant); p != nil {
+		if p := w.Participants.ParticipantByID(m.Participant); p != nil {
 			m.Name = cmp.Or(p.Name, p.ID)
 		}
 		r.Messages = append(r.Messages, m)
@@ -87,7 +87,7 @@ func (im *importer) isUpcoming(r *ImportedRow, w *wedding.Wedding) bool {
 	if r.cells[facts.Start] != nil && r.Start != "" {
 		return r.day() >= im.Now().Format(time.DateOnly)
 	}
-	return !w.Over(im.Now())
+	return !w.Snapshot().Over(im.Now())
 }
 
 // finishStep marks the suppliers of a stored row as in a first load, or introduces those who are marked.

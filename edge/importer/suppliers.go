@@ -48,13 +48,13 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 	}
 	r.begun = maps.Collect(maps.All(w.Imported))
 	t := &roster{wedding: w, listed: map[string]bool{}}
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		t.present, t.byName = append(t.present, im.ParticipantView(ctx, w, p)), append(t.byName, resource.Participant{Name: p.Name, Role: p.OwnRole(), Owner: p.Owner})
 	}
 	for _, s := range r.suppliers {
 		im.compareSupplier(r, t, s)
 	}
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		switch key := supplierKey(p.Owner, p.OwnRole()); {
 		case t.listed[key] || t.listed[p.ID]:
 		case im.export && p.Name != "":
@@ -147,7 +147,7 @@ func (im *importer) compareSupplier(r *ImportedRow, t *roster, s weddings.Suppli
 		r.joins, r.Changes, t.present, t.listed[p.ID] = append(r.joins, p), append(r.Changes, c), append(t.present, p), true
 		r.begun[key] = joining
 		im.countIntroduction(r, &p, s)
-		if t.wedding.Version > 0 && t.wedding.Start().IsZero() && r.Start == "" && at < 0 {
+		if t.wedding.Version > 0 && t.wedding.Facts.Start().IsZero() && r.Start == "" && at < 0 {
 			r.note("%s is added to a wedding that has no date", s.Name)
 		}
 	}

@@ -93,13 +93,13 @@ func methodsOf(dir wedding.Directory, w *wedding.Wedding, person string) (all []
 			all = append(all, m)
 		}
 	}
-	for _, p := range w.ParticipantsOf(person) {
+	for _, p := range w.Participants.ParticipantsOf(person) {
 		for _, m := range dir.Methods(w, p) {
 			add(m)
 		}
 	}
 	for _, r := range w.Recipients {
-		if w.PersonKey(r) != person && r.Owner.String() != person { // only the owner names a removed participant
+		if w.Tracker().PersonKey(r) != person && r.Owner.String() != person { // only the owner names a removed participant
 			continue
 		}
 		if m, ok := w.Describe(dir, r.Address); ok {
@@ -152,7 +152,7 @@ func (p *Portal) sendLinkNote(w http.ResponseWriter, r *http.Request, status int
 // expired reports whether the wedding was too long ago. A date that looks like a typing error does not end a link.
 func (l *link) expired(now time.Time) bool {
 	unlikely := func(p facts.Problem) bool { return p.Kind == facts.ProblemDate }
-	return l.wedding.Over(now.Add(-linkKeptFor)) && !slices.ContainsFunc(l.wedding.View(nil).Problems, unlikely)
+	return l.wedding.Snapshot().Over(now.Add(-linkKeptFor)) && !slices.ContainsFunc(l.wedding.View(nil).Problems, unlikely)
 }
 
 func (p *Portal) showQuestion(w http.ResponseWriter, l *link) { p.sendQuestion(w, l, reply{}, nil) }

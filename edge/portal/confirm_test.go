@@ -79,7 +79,7 @@ func (s *scene) moveTo(hour int) { s.t.Helper(); s.tell(`"ceremonyTime":"` + s.a
 // page returns the path of a supplier's confirmation page.
 func (s *scene) page(supplier string) string {
 	s.t.Helper()
-	return "/c/" + s.record(s.t, "c1").Token("supplierId="+supplier)
+	return "/c/" + s.record(s.t, "c1").Signer().Token("supplierId="+supplier)
 }
 
 func (s *scene) row(supplier string) messaging.Row {

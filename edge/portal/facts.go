@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/brief"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wording"
@@ -21,7 +22,7 @@ type line struct{ label, value, was string }
 type describer struct {
 	lang
 	w       *wedding.Wedding
-	brief   *wedding.Brief
+	brief   *brief.Brief
 	current *event.WeddingSummary
 	zone    *time.Location // nil if the wedding's zone is unknown
 	home    *time.Location // of the reader's messages, for times in UTC; may be nil
@@ -30,10 +31,10 @@ type describer struct {
 
 // describe returns the describer for a reader. person is empty if the reader is not a participant.
 func (l lang) describe(w *wedding.Wedding, person string) describer {
-	brief := w.Brief(person)
-	sum := brief.Overview()
+	b := w.Snapshot().Brief(person)
+	sum := w.Book().WithDecline(b, b.Overview())
 	zone := fact.Location(sum.TimeZone) // without it, each time keeps its offset
-	return describer{lang: l, w: w, brief: brief, current: sum, zone: zone}
+	return describer{lang: l, w: w, brief: b, current: sum, zone: zone}
 }
 
 func (d describer) couple() string {
@@ -117,7 +118,7 @@ func (d describer) facts() []line {
 		{label: d.label(facts.Place), value: d.orOpen(facts.Place, d.current.Place)},
 	}
 	for _, f := range wording.Facts() {
-		listed := f.Details || f.Name == facts.SetupTime || d.brief.NeedsOnPage(f.Name)
+		listed := f.Details || f.Name == facts.SetupTime || d.w.Book().NeedsOnPage(d.brief, f.Name)
 		if listed && !d.limited {
 			all = append(all, line{label: d.label(f.Name), value: d.orOpen(f.Name, d.value(d.brief.Facts[f.Name].Value))})
 		}

@@ -24,7 +24,7 @@ func (n *node) editItems(t *testing.T, id string, items map[string]*runsheet.Ite
 	stored := n.engine.Weddings()
 	w, err := stored.Get(t.Context(), id)
 	must(t, err)
-	changes, err := w.EditItems(items, nil)
+	changes, err := w.Schedule().EditItems(items, nil)
 	must(t, err)
 	draft, err := stored.Draft(w, weddings.Edit{ID: id, Changes: changes, Prepare: func(channel, kind string, payload json.RawMessage) (*event.Event, error) {
 		now := time.Now()

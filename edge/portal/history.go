@@ -75,7 +75,7 @@ func (v *visit) listingsOf(list []update) map[string]listing {
 // the facts that it was the first to state.
 func changesAt(w *wedding.Wedding, owner facts.Owner, accepted int64) (all []event.FactChange) {
 	exact := slices.ContainsFunc(w.History, func(c facts.Change) bool { return c.Stamp.Accepted == accepted })
-	p := w.ParticipantOf(owner)
+	p := w.Participants.ParticipantOf(owner)
 	for _, c := range w.History {
 		switch {
 		case exact && c.Stamp.Accepted != accepted, !exact && !repeats(w, c, accepted):

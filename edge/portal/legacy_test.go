@@ -128,7 +128,7 @@ func TestUpgradeKeepsSuppliersEntriesPrivate(t *testing.T) {
 	n.oldCalendar(t, "coupleId", "k3", oldEntry("k3", "Theirs", ""))
 	n.restart(t)
 	for id, want := range map[string]string{"k1": "Stated", "k2": "Only traceBarn", "k3": "Theirs"} {
-		if w := n.record(t, id); w.View(nil).Couple+w.Location() != want || w.Admits(owner) {
+		if w := n.record(t, id); w.View(nil).Couple+w.Facts.Location() != want || w.Admits(owner) {
 			t.Errorf("%s is %+v", id, w.View(nil))
 		}
 	}
@@ -177,7 +177,7 @@ func TestUpgradeWaitsForRetainedEvents(t *testing.T) {
 	n.state(t, nil, "couple:updates:k1", "timeline.updated", `{"coupleName":"Replayed"}`)
 	finish()
 	n.awaitImport(t)
-	if place, couple := n.record(t, "k1").Location(), n.record(t, "k2").View(nil).Couple; place != "" || couple != "Only trace" {
+	if place, couple := n.record(t, "k1").Facts.Location(), n.record(t, "k2").View(nil).Couple; place != "" || couple != "Only trace" {
 		t.Errorf("the replayed wedding is at %q, and the other one is called %q", place, couple)
 	}
 }

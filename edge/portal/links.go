@@ -24,7 +24,7 @@ func (l *link) mailbox() tracking.Method {
 	at := slices.IndexFunc(l.methods, func(m tracking.Method) bool {
 		return contract.ReachByKind(m.Kind).Address == event.AddressEmail && m.Unreachable == ""
 	})
-	if at < 0 || len(l.wedding.ParticipantsOf(l.person)) == 0 {
+	if at < 0 || len(l.wedding.Participants.ParticipantsOf(l.person)) == 0 {
 		return tracking.Method{}
 	}
 	return l.methods[at]
@@ -48,7 +48,7 @@ func (p *Portal) mailLinks(w http.ResponseWriter, l *link) {
 }
 
 func (p *Portal) sendLinks(l *link, to tracking.Method) error {
-	supplier := l.wedding.ParticipantsOf(l.person)[0]
+	supplier := l.wedding.Participants.ParticipantsOf(l.person)[0]
 	entries, err := p.cfg.API.WeddingsOf(l.Context(), l.wedding, supplier)
 	if err != nil {
 		return err
@@ -62,10 +62,10 @@ func (p *Portal) sendLinks(l *link, to tracking.Method) error {
 		if w == nil {
 			continue
 		}
-		if own := w.ParticipantOf(supplier.Owner); own != nil && w.Token(own.PersonKey()) != "" {
+		if own := w.Participants.ParticipantOf(supplier.Owner); own != nil && w.Signer().Token(own.PersonKey()) != "" {
 			d := l.describe(w, own.PersonKey())
 			name := strings.TrimSuffix(d.couple()+", "+d.weddingDate(), ", ")
-			lines = append(lines, name+"\n"+l.weddings.LinkURL()+linkPath+w.TokenAt(own.PersonKey(), to.Contact))
+			lines = append(lines, name+"\n"+l.weddings.LinkURL()+linkPath+w.Signer().TokenAt(own.PersonKey(), to.Contact))
 		}
 	}
 	if len(lines) == 0 {

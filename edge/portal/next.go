@@ -100,12 +100,12 @@ func personsOf(w *wedding.Wedding, owner facts.Owner) (keys []string) {
 	if w.Private != nil || len(owner) == 0 || !w.Admits(owner) {
 		return nil
 	}
-	if p := w.ParticipantOf(owner); p != nil {
+	if p := w.Participants.ParticipantOf(owner); p != nil {
 		return []string{p.PersonKey()}
 	}
 	for _, r := range w.Recipients {
 		if r.Personal && owner.Includes(r.Owner) && w.Admits(r.Owner) {
-			keys = append(keys, w.PersonKey(r))
+			keys = append(keys, w.Tracker().PersonKey(r))
 		}
 	}
 	return keys

@@ -56,14 +56,14 @@ type question struct {
 // newQuestion returns what a person is asked. person is empty for an owner who may only see the wedding.
 func (p *Portal) newQuestion(l lang, w *wedding.Wedding, person string) *question {
 	now := p.cfg.Now()
-	q := &question{describer: l.describe(w, person), over: w.Over(now), person: person, now: now}
+	q := &question{describer: l.describe(w, person), over: w.Snapshot().Over(now), person: person, now: now}
 	if q.zone == nil && person != "" {
 		for _, m := range methodsOf(p.cfg.API.EngineWeddings().Directory(), w, person) {
 			q.home = cmp.Or(q.home, p.cfg.API.ZoneFor(m.Integration))
 		}
 	}
 	q.date = q.day(now)
-	q.supplier = len(w.ParticipantsOf(person)) > 0
+	q.supplier = len(w.Participants.ParticipantsOf(person)) > 0
 	switch q.brief.Need {
 	case brief.NeedCancelled:
 		q.ended = l.say("This wedding has been cancelled.")
@@ -78,9 +78,9 @@ func (p *Portal) newQuestion(l lang, w *wedding.Wedding, person string) *questio
 		q.setSheet(answers.Question{Sheet: q.brief.Sheet("")})
 		return q
 	}
-	q.declinable = !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return r.Owner.Couple() != "" && w.PersonKey(r) == person })
-	asked := w.Question(person, now)
-	q.asks, q.answer, q.unanswered = !q.over, asked.Answer, w.LastQuestion(person)
+	q.declinable = !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return r.Owner.Couple() != "" && w.Tracker().PersonKey(r) == person })
+	asked := w.Book().Question(person, now)
+	q.asks, q.answer, q.unanswered = !q.over, asked.Answer, w.RemarkLog().LastQuestion(person)
 	q.delayed = q.answer != nil && w.People[person].Unannounced
 	if q.ended == "" {
 		q.decline, q.newDate = asked.Decline, asked.NewDate

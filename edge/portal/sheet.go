@@ -115,7 +115,7 @@ func (q *question) wholeDay() (all []row) {
 	if q.sheet == nil || q.limited || q.ended != "" {
 		return nil
 	}
-	for _, l := range q.w.WholeDay(q.person) {
+	for _, l := range q.w.Schedule().WholeDay(q.person) {
 		l.Note = "" // the person's own lines have the notes that concern her
 		all = append(all, q.row(l))
 	}

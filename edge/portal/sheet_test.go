@@ -32,7 +32,7 @@ func (s *scene) edit(items string) {
 	s.t.Helper()
 	s.change(http.MethodPatch, "/schedule", `{"items":{`+items+`}}`)
 	testkit.Eventually(s.t, "the florist to have her items", func() (*event.CallSheet, bool) {
-		sheet := s.record(s.t, "c1").Question("supplierId=flora", time.Now()).Sheet
+		sheet := s.record(s.t, "c1").Book().Question("supplierId=flora", time.Now()).Sheet
 		return sheet, sheet != nil && sheet.Listed
 	})
 }
@@ -138,8 +138,10 @@ func TestASupplierWhomNoItemNamesComesForTheCeremony(t *testing.T) {
 	s := newScene(t)
 	s.edit(`"ceremony":{"title":"Ceremony","participants":["dj"]},"dinner":{"title":"Dinner","after":"ceremony","offset":60}`)
 	w := s.record(t, "c1")
-	calls, entries := w.CallTimes(w.ParticipantByID("flora")), w.Brief("supplierId=flora").Listing().Calendar()
-	if len(calls) != 1 || calls[0] != w.Start().Text || entries[0].Start != calls[0] {
+	calls := w.Snapshot().CallTimes(w.Participants.ParticipantByID("flora"))
+	b := w.Snapshot().Brief("supplierId=flora")
+	entries := w.Book().WithDecline(b, b.Listing()).Calendar()
+	if len(calls) != 1 || calls[0] != w.Facts.Start().Text || entries[0].Start != calls[0] {
 		t.Errorf("her call times are %q, and her calendar has %+v", calls, entries)
 	}
 	s.browser(t).get(s.page("flora")).visible().shows(t, "Your call time 15:00 Ceremony")

@@ -28,7 +28,7 @@ type subscription struct {
 // subscriptions returns the mailbox with a tag. If tag is 0, it returns all current mailboxes of the link's person.
 func (l *link) subscriptions(tag uint64) (all []subscription) {
 	methods := l.methods
-	if roles := l.wedding.ParticipantsOf(l.person); tag == 0 && len(roles) > 0 {
+	if roles := l.wedding.Participants.ParticipantsOf(l.person); tag == 0 && len(roles) > 0 {
 		methods = nil
 		for _, p := range roles {
 			methods = append(methods, l.weddings.Directory().Methods(l.wedding, p)...)

@@ -133,7 +133,8 @@ func (c *calendar) shows(w *wedding.Wedding, granted func(channel string) bool) 
 
 // listingOf returns a record as the calendar shows it. The UID comes from the ID under which it was listed before.
 func (c *calendar) listingOf(w *wedding.Wedding) listing {
-	sum := w.BriefFor(c.principal()).Listing()
+	b := w.Snapshot().BriefFor(c.principal())
+	sum := w.Book().WithDecline(b, b.Listing())
 	start, _ := event.ReadMoment(cmp.Or(sum.Start, sum.PostponedFrom)) // zero if there is none
 	end, _ := event.ReadMoment(sum.End)
 	l := listing{record: w, summary: sum, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence}

@@ -52,8 +52,8 @@ func TestALinkFollowsOnlyTheVersionOfItsWedding(t *testing.T) {
 			t.Fatalf("got %s, want the payload %s", data, want)
 		}
 	}
-	florist, band := open(weddingChannel, w.Token("supplierId=5")), open(weddingChannel, w.Token("supplierId=6"))
-	wrong, elsewhere := open(weddingChannel, w.Token("supplierId=5")+"x"), open(event.WeddingChannel+"w8", w.Token("supplierId=5"))
+	florist, band := open(weddingChannel, w.Signer().Token("supplierId=5")), open(weddingChannel, w.Signer().Token("supplierId=6"))
+	wrong, elsewhere := open(weddingChannel, w.Signer().Token("supplierId=5")+"x"), open(event.WeddingChannel+"w8", w.Signer().Token("supplierId=5"))
 	follows(florist)
 	follows(band)
 

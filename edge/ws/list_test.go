@@ -164,7 +164,7 @@ func TestListsFollowTheirWeddings(t *testing.T) {
 	agency.await("c")
 	couple.await("a")
 
-	n.check(n.weddings.Ask(ctx, "c", n.get("c").ParticipantByID("5").PersonKey(), answers.Answer{Comment: "Where do I park?"}))
+	n.check(n.weddings.Ask(ctx, "c", n.get("c").Participants.ParticipantByID("5").PersonKey(), answers.Answer{Comment: "Where do I park?"}))
 	for _, s := range []*listScreen{planner, agency} {
 		if u := s.update(); len(u.Items) != 1 || u.Items[0].Unread != 1 {
 			t.Errorf("after a question: %+v", u)

@@ -73,7 +73,7 @@ func (s *fixture) checkOutdatedSupplier(ctx context.Context) {
 	s.t.Helper()
 	s.routed(ctx)
 	s.row(ctx, outdatedWedding, outdatedSupplier, func(r messaging.Row) bool {
-		return r.State == tracking.NotNotified && r.Holds["place"] == "Old Mill"
+		return r.State == tracking.NotNotified && r.Delivered["place"] == "Old Mill"
 	})
 	if n := s.mailsWith(outdatedSupplier, ""); n > 0 {
 		s.t.Errorf("the upgrade has sent %d mails to %s", n, outdatedSupplier)

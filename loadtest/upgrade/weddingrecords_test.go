@@ -63,7 +63,7 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	s.row(ctx, "today", "usher", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 
 	s.call(ctx, http.MethodPatch, "/api/weddings/ines", `{"place":"Adega"}`)
-	s.row(ctx, "quinta", "baker", func(r messaging.Row) bool { return r.State == tracking.Delivered && r.Holds["place"] == "Adega" })
+	s.row(ctx, "quinta", "baker", func(r messaging.Row) bool { return r.State == tracking.Delivered && r.Delivered["place"] == "Adega" })
 	s.stop(ctx)
 }
 

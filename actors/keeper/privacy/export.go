@@ -34,7 +34,7 @@ func export(w *wedding.Wedding) *exported {
 	history := collect.Map(w.History, func(c facts.Change) exportedChange { return exportedChange{c.FactChange, c.Source, c.Stamp.Time()} })
 	out := &exported{View: w.View(nil), History: history, StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
 	if len(w.Draft.Values) > 0 {
-		out.Draft = w.ViewDraft()
+		out.Draft = w.Editor().ViewDraft()
 	}
 	return out
 }

@@ -27,7 +27,7 @@ func (res *Result) Hold() (prepare bool) {
 	}
 	for _, r := range res.routed {
 		t.Match, t.Deadline = r.Match, r.Deadline
-		if r.Outcome == "" && res.router.Composer.Hold(r.Delivery, t) {
+		if r.Outcome == "" && res.router.Composer.Schedule(r.Delivery, t) {
 			res.unprepared = append(res.unprepared, timed{r.Delivery, t})
 		}
 	}

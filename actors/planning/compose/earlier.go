@@ -18,7 +18,7 @@ func (c *Composer) findDismissed(ctx context.Context, d *event.Delivery, s *sect
 	}
 	w, _ := c.Weddings.At(ctx, s.content.Wedding) // after an error, the events are sent as they are
 	for i, p := range s.parts {
-		s.parts[i].dismissed = w != nil && w.RemovedSince(reader, p.statement)
+		s.parts[i].dismissed = w != nil && w.Participants.RemovedSince(reader, p.statement)
 	}
 }
 

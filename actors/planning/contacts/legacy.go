@@ -54,8 +54,8 @@ func (s *Service) Adopt(ctx context.Context, config *journal.Bucket) (adopted in
 				tx.adopt(&tx.known[i], mappings[tx.known[i].ID], first)
 			}
 			if id := latest[event.TenantOf(owner)]; id != "" && tx.before == nil {
-				if w, err := s.weddings.Get(ctx, id); err == nil && w.ParticipantOf(owner) != nil { // the name is optional
-					tx.after.Name, tx.after.Role = w.ParticipantOf(owner).Name, w.ParticipantOf(owner).Role
+				if w, err := s.weddings.Get(ctx, id); err == nil && w.Participants.ParticipantOf(owner) != nil { // the name is optional
+					tx.after.Name, tx.after.Role = w.Participants.ParticipantOf(owner).Name, w.Participants.ParticipantOf(owner).Role
 				}
 			}
 			return nil

@@ -59,14 +59,14 @@ type givenAddresses struct{ email, mobile string }
 // joinAt stores a participant and then her contact. The contact is checked first, so if either is refused, neither is stored.
 func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p team.Participant, given givenAddresses) error {
 	w, joined := at.Wedding(), p
-	if known := w.ParticipantOf(p.Owner); known != nil && len(p.Channels) == 0 {
+	if known := w.Participants.ParticipantOf(p.Owner); known != nil && len(p.Channels) == 0 {
 		joined.Channels = known.Channels
 	}
 	channels, err := s.ownChannels(by, &joined)
 	if err != nil {
 		return err
 	}
-	first, newcomer := p, w.ParticipantOf(p.Owner) == nil && w.ParticipantByID(p.ID) == nil
+	first, newcomer := p, w.Participants.ParticipantOf(p.Owner) == nil && w.Participants.ParticipantByID(p.ID) == nil
 	err = s.update(ctx, by, p.Owner, func(tx *transaction) error {
 		methods := s.weddings.Directory().Methods(w, &joined)
 		plan, err := tx.prepare(func(c *Contact) error {

@@ -31,7 +31,7 @@ func (tx *transaction) checkSamePerson(ctx context.Context, w *wedding.Wedding, 
 	if err != nil {
 		return err
 	}
-	if other == nil && w.ParticipantOf(p.Owner) != nil { // she is replaced or corrected at her only wedding
+	if other == nil && w.Participants.ParticipantOf(p.Owner) != nil { // she is replaced or corrected at her only wedding
 		return nil
 	}
 	names := namesOf(p, tx.before, other)
@@ -50,7 +50,7 @@ const takenAdvice = "an id means the same supplier at every wedding, so use anot
 // checkSameName refuses a new participant who comes without an address, if her ID has another name at another wedding. Otherwise
 // that person would get this wedding's details.
 func (s *Service) checkSameName(ctx context.Context, w *wedding.Wedding, p *team.Participant) error {
-	if !isName(p.Name, p) || w.ParticipantOf(p.Owner) != nil {
+	if !isName(p.Name, p) || w.Participants.ParticipantOf(p.Owner) != nil {
 		return nil
 	}
 	contact := s.registry.Contacts.Get(registry.ContactID(p.Owner))
@@ -110,5 +110,5 @@ func (s *Service) atOtherWedding(ctx context.Context, w *wedding.Wedding, owner 
 	} else if err != nil {
 		return nil, err
 	}
-	return other.ParticipantOf(owner), nil
+	return other.Participants.ParticipantOf(owner), nil
 }

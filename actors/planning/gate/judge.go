@@ -153,7 +153,7 @@ func warningFor(w *wedding.Wedding, st *facts.Statement) string {
 	if outdated := w.Outdated(st); len(outdated) > 0 {
 		warnings = append(warnings, "unchanged, because the wedding has values that are newer than occurredAt: "+inWords(outdated))
 	}
-	if supplier := facts.BookedSupplier(st); st.Event.Type == event.TypeBookingCancelled && supplier != nil && w.ParticipantOf(supplier) == nil {
+	if supplier := facts.BookedSupplier(st); st.Event.Type == event.TypeBookingCancelled && supplier != nil && w.Participants.ParticipantOf(supplier) == nil {
 		warnings = append(warnings, supplier.String()+" is not a participant, so check the ID")
 	}
 	if st.Event.Type == event.TypeWeddingCancelled && w.V == 0 && len(w.Facts) == 0 {

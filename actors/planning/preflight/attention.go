@@ -50,7 +50,7 @@ func (c Checker) attention(ctx context.Context, limit int, addresses bool) (all 
 			}
 		}
 		found := make([]*readiness.Readiness, len(batch))
-		damaged, err := c.s.ReadEach(ctx, batch, func(i int, w *wedding.Wedding) { found[i] = w.Attention(dir, c.s.Now()) })
+		damaged, err := c.s.ReadEach(ctx, batch, func(i int, w *wedding.Wedding) { found[i] = w.Checker().Attention(w.Bind(dir), c.s.Now()) })
 		if err != nil {
 			return nil, false, err
 		}

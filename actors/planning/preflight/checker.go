@@ -52,10 +52,10 @@ func (c Checker) Check(ctx context.Context, days int, healths func(context.Conte
 	unheard := c.s.UnheardAt(ctx, c.agency)
 	dir, stalled, found := c.s.Directory(), c.stalled(ctx, healths), make([]*readiness.Readiness, len(entries))
 	damaged, err := c.s.ReadEach(ctx, entries, func(i int, w *wedding.Wedding) {
-		if w.Upcoming(now, days) {
-			found[i] = w.Readiness(dir, stalled)
+		if w.Snapshot().Upcoming(now, days) {
+			found[i] = w.Checker().Readiness(w.Bind(dir), stalled)
 		} else {
-			found[i] = w.MovedReadiness(dir, stalled, now, days)
+			found[i] = w.Checker().MovedReadiness(w.Bind(dir), stalled, now, days)
 		}
 	})
 	if err != nil {

@@ -42,7 +42,7 @@ func (c Checker) Glance(ctx context.Context, days, page, size int) (*readiness.P
 	shown := entries[from:min(from+size, len(entries))]
 	all, dir := collect.Map(entries, indexedReadiness), c.s.Directory()
 	damaged, err := c.s.ReadEach(ctx, shown, func(i int, w *wedding.Wedding) {
-		r := w.Readiness(dir, func(string) string { return "" })
+		r := w.Checker().Readiness(w.Bind(dir), func(string) string { return "" })
 		if r != nil && r.Day() == shown[i].Day() { // another date could move it off the page
 			all[from+i] = r
 		}

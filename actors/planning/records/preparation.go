@@ -90,12 +90,12 @@ func (p *preparation) isRemoval(w *wedding.Wedding) bool {
 	case w == nil:
 		return len(p.delivery.Contents) > 0 // it has been deleted since the event
 	}
-	return w.Peek(p.address()).Dismissed
+	return w.Recipients.Peek(p.address()).Dismissed
 }
 
 // hasLeft reports whether the record may have a wedding that no longer admits its owner.
 func (p *preparation) hasLeft(w *wedding.Wedding) bool {
-	return team.Team(w.Participants).EverIncluding(p.viewer(w)) != nil && tracking.WasSent(w.Peek(p.address()))
+	return team.Team(w.Participants).EverIncluding(p.viewer(w)) != nil && tracking.WasSent(w.Recipients.Peek(p.address()))
 }
 
 // read returns the delivery's wedding, or nil if there is none.
@@ -136,7 +136,7 @@ func (p *preparation) viewer(w *wedding.Wedding) facts.Owner {
 	if owner := p.in.Principal(); len(owner) > 0 {
 		return owner
 	}
-	if owner := w.Peek(p.address()).Owner; owner != nil || p.isCalendar() {
+	if owner := w.Recipients.Peek(p.address()).Owner; owner != nil || p.isCalendar() {
 		return owner
 	}
 	owner, _ := p.Registry.Owners.Of(p.delivery.Channel)
@@ -150,7 +150,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 	if !origin.IsNotice(d) {
 		role.Channels = []string{d.Channel}
 	}
-	for _, participant := range w.Active() {
+	for _, participant := range w.Participants.Active() {
 		if participant.Owner.Includes(owner) {
 			role.Channels = collect.AppendNew(role.Channels, participant.ChannelsOrDefault()...)
 		}

@@ -32,7 +32,7 @@ func (s *Service) Decode(ctx context.Context, in *event.Integration, receiver co
 		if err != nil {
 			return got, err
 		}
-		if w != nil && (cancelledByOthers(w, in.ID) || tracking.WasSent(w.Peek(tracking.Address{Integration: in.ID}))) {
+		if w != nil && (cancelledByOthers(w, in.ID) || tracking.WasSent(w.Recipients.Peek(tracking.Address{Integration: in.ID}))) {
 			s.screen(in.ID, w, &got.Messages[i], nil)
 		}
 	}
@@ -41,7 +41,7 @@ func (s *Service) Decode(ctx context.Context, in *event.Integration, receiver co
 
 // cancelledByOthers reports whether a wedding is cancelled, and not only by an integration's own system.
 func cancelledByOthers(w *wedding.Wedding, integration string) bool {
-	if w.Status() != facts.Cancelled {
+	if w.Facts.Status() != facts.Cancelled {
 		return false
 	}
 	for _, c := range w.Facts[facts.Status].Claims { // newest first
@@ -84,7 +84,7 @@ func (s *Service) canRead(w *wedding.Wedding, integration string, change record.
 	if change.Created || change.Deleted {
 		return false
 	}
-	return w.Records[integration] == change.Record && tracking.WasSent(w.Peek(tracking.Address{Integration: integration}))
+	return w.Records[integration] == change.Record && tracking.WasSent(w.Recipients.Peek(tracking.Address{Integration: integration}))
 }
 
 // bookedWedding returns the wedding of a booking, if any, and names it in the message. It reports false if the integration is not

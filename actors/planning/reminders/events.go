@@ -62,7 +62,7 @@ func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n me
 		if c.Kind == facts.Disputed {
 			about.Value, about.Previous = c.OtherValue, c.Value
 		}
-	case !w.Awaits(n.Person, n.At, n.At):
+	case !w.Book().Awaits(n.Person, n.At, n.At):
 		return nil
 	}
 	return d.publish(ctx, w, n, eventType, about)
@@ -75,7 +75,7 @@ func describeAnswer(w *wedding.Wedding, n messaging.Notice, about *event.Planner
 	case n.Answer.Declined:
 		about.State = string(tracking.Declined)
 		return event.WeddingDeclined
-	case w.Brief(n.Person).Need != brief.NeedWithdrawn:
+	case w.Snapshot().Brief(n.Person).Need != brief.NeedWithdrawn:
 		about.State = string(tracking.StateConfirmed)
 		return event.WeddingConfirmed
 	case n.Answer.Comment != "":
@@ -100,14 +100,14 @@ func (d *Dispatcher) publish(ctx context.Context, w *wedding.Wedding, n messagin
 
 // describe returns the wedding of a notice, and the name, the roles and the addresses of its person.
 func (d *Dispatcher) describe(w *wedding.Wedding, n messaging.Notice) event.PlannerNotice {
-	sum := w.Summary(&facts.Statement{})
+	sum := w.Snapshot().Summary(&facts.Statement{})
 	about := event.PlannerNotice{
 		CoupleID: w.ID, CoupleName: sum.Couple, CeremonyTime: sum.Start, Link: d.Weddings.Page(w.ID),
 		State: string(n.State), Phone: n.Phone, Version: n.Version,
 	}
 	var roles []string
 	rows := w.Rows(d.Weddings.Directory())
-	for _, row := range append(rows, w.RemarkRows(rows)...) {
+	for _, row := range append(rows, w.Table().RemarkRows(rows)...) {
 		if row.Person != n.Person || n.Person == "" {
 			continue
 		}

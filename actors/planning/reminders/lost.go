@@ -62,7 +62,7 @@ func (d *Dispatcher) Reopen(ctx context.Context, dl *event.Delivery, ev *event.E
 	m := d.messageOf(w, *n)
 	held := *dl
 	held.Contents = []event.Content{m.Content}
-	d.Composer.Hold(&held, compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline})
+	d.Composer.Schedule(&held, compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline})
 	if !dl.Critical { // one urgent wedding makes the whole message urgent
 		dl.Quiet, dl.Critical = held.Quiet, held.Critical
 	}

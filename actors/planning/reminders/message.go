@@ -46,7 +46,7 @@ func (m *message) toPerson() bool { return m.Summary != nil }
 
 // messageOf returns the message of a notice. A person needs no mapping, because each of its facts has passed one.
 func (d *Dispatcher) messageOf(w *wedding.Wedding, n messaging.Notice) *message {
-	m := &message{Message: w.Message(n, d.Now())}
+	m := &message{Message: w.Messenger().Message(n, d.Now())}
 	for _, role := range m.Roles {
 		if m.match, m.matched = d.Weddings.MatchFor(w, role, n.To, m.Announcement); m.matched != nil {
 			return m
@@ -62,7 +62,7 @@ func (d *Dispatcher) messageOf(w *wedding.Wedding, n messaging.Notice) *message 
 
 // remind enqueues a reminder, and returns one of the results.
 func (d *Dispatcher) remind(ctx context.Context, w *wedding.Wedding, n messaging.Notice) (result string, err error) {
-	if !w.Awaits(n.Person, n.At, d.Now()) {
+	if !w.Book().Awaits(n.Person, n.At, d.Now()) {
 		return resultSkipped, nil
 	}
 	m := d.messageOf(w, n)
@@ -99,7 +99,7 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n messagin
 	dl.Contents, dl.Agency, dl.News = contents, w.Agency, n.News
 	dl.Kind = kindOf(n)
 	dl.Unencoded = m.toPerson()
-	if n.Kind == messaging.NoticeReminder || w.Recovery.Holds(n.At) {
+	if n.Kind == messaging.NoticeReminder || w.Recovery.Delays(n.At) {
 		dl.AcceptedAt = n.At // see messaging.PendingMessage.Reminder and keeper.ReviewCheck
 	}
 	if m.toPerson() && continuesLoop(n.Update, w.Loop.Facts(d.Now())) {
@@ -107,7 +107,7 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n messagin
 	}
 	timing := d.timingOf(n, m)
 	timing.Urgent = d.Weddings.Imminent(dl)
-	if d.Composer.Hold(dl, timing) {
+	if d.Composer.Schedule(dl, timing) {
 		if err := d.Composer.Prepare(ctx, dl, timing); err != nil {
 			return err
 		}

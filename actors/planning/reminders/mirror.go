@@ -32,7 +32,7 @@ func (d *Dispatcher) publishMirroredState(ctx context.Context, w *wedding.Weddin
 		Reason: change.Reason, Need: change.Need, Unread: change.Unread, Sequence: change.Sequence,
 	}
 	payload.Participant, payload.State, payload.Previous = change.Participant, string(change.State), string(change.Previous)
-	if p := w.ParticipantByID(change.Participant); p != nil {
+	if p := w.Participants.ParticipantByID(change.Participant); p != nil {
 		payload.Role = p.Role
 	}
 	if a := n.Answer; a != nil {

@@ -60,12 +60,12 @@ func (d *Dispatcher) recordUnsent(ctx context.Context, w *wedding.Wedding, n mes
 func confirmationOf(w *wedding.Wedding, n messaging.Notice, dir wedding.Directory) event.Confirmation {
 	c := event.Confirmation{
 		ID: noticeID(w, n), At: n.At, Kind: n.Kind, WeddingID: facts.PublicID(w.ID), Version: n.Version,
-		StartsAt: w.Start().UTC(), State: string(n.State),
+		StartsAt: w.Facts.Start().UTC(), State: string(n.State),
 	}
-	if roles := w.ParticipantsOf(n.Person); len(roles) > 0 {
+	if roles := w.Participants.ParticipantsOf(n.Person); len(roles) > 0 {
 		c.Participant, c.Role = roles[0].ID, roles[0].Role
 	} else {
-		c.Pseudonym = w.Pseudonym(n.Person)
+		c.Pseudonym = w.Signer().Pseudonym(n.Person)
 	}
 	if n.Answer == nil {
 		method, _ := dir.Describe(n.To) // a request to call has no address, and an integration may have been deleted
@@ -74,7 +74,7 @@ func confirmationOf(w *wedding.Wedding, n messaging.Notice, dir wedding.Director
 	}
 	c.Method = n.Answer.Via
 	switch {
-	case w.Brief(n.Person).Need == brief.NeedWithdrawn: // the views know only two kinds of answers
+	case w.Snapshot().Brief(n.Person).Need == brief.NeedWithdrawn: // the views know only two kinds of answers
 		c.Kind, c.State = string(tracking.Declined), string(tracking.BookingCancelled)
 	case n.Answer.Declined:
 		c.Kind = string(tracking.Declined)

@@ -55,7 +55,7 @@ func (d *Dispatcher) Renew(ctx context.Context, dl *event.Delivery) error {
 	if w == nil {
 		return cmp.Or(err, submit.ErrSuperseded)
 	}
-	n, needed := w.Redo(to, content, d.Now())
+	n, needed := w.Messenger().Redo(to, content, d.Now())
 	if !needed {
 		return submit.ErrSuperseded
 	}
@@ -74,7 +74,7 @@ func (d *Dispatcher) checkRemoved(ctx context.Context, id string, to tracking.Ad
 	if errors.Is(err, facts.ErrNotFound) {
 		return nil
 	}
-	if err == nil && w.Admits(w.Peek(to).Owner) {
+	if err == nil && w.Admits(w.Recipients.Peek(to).Owner) {
 		return submit.ErrSuperseded
 	}
 	return err

@@ -68,7 +68,7 @@ func (d *Dispatcher) followsWays(e *wedding.Entry) bool {
 	case e.Private != "", len(e.Owners) == 0:
 		return false
 	}
-	return slices.ContainsFunc(e.Owners, d.Weddings.HasCalendar) || d.Weddings.Mirrors(e.Agency, e.ID)
+	return slices.ContainsFunc(e.Owners, d.Weddings.HasCalendar) || d.Weddings.ReportsStates(e.Agency, e.ID)
 }
 
 // followsConfiguration reports whether a change of the configuration can make a wedding due.

@@ -18,7 +18,7 @@ func (s *sender) lastAgency(memberships []membership) (agency string) {
 			agency = at.w.Agency
 		}
 		for _, m := range at.row.Methods {
-			if written := at.w.Peek(m.Address).DeliveredAt; s.uses(m) && written.After(last) {
+			if written := at.w.Recipients.Peek(m.Address).DeliveredAt; s.uses(m) && written.After(last) {
 				agency, last = at.w.Agency, written
 			}
 		}
@@ -41,7 +41,7 @@ func (s *sender) addressed(memberships []membership) []membership {
 // contacted reports whether a message about the wedding may have reached the person, by any method.
 func (at membership) contacted() bool {
 	return slices.ContainsFunc(at.row.Methods, func(m tracking.Method) bool {
-		r := at.w.Peek(m.Address)
+		r := at.w.Recipients.Peek(m.Address)
 		return !r.DeliveredAt.IsZero() || len(r.Pending) > 0
 	})
 }

@@ -72,7 +72,7 @@ func (s *sender) engagements(ctx context.Context, written time.Time) ([]membersh
 	}
 	all, _, err := s.memberships(ctx)
 	return collect.Filter(all, func(at membership) bool {
-		p := at.w.ParticipantByID(at.row.Participant)
+		p := at.w.Participants.ParticipantByID(at.row.Participant)
 		if p == nil || !at.upcoming(s.Now()) || written.Before(p.Joined.Truncate(time.Second)) {
 			return false
 		}
@@ -92,6 +92,6 @@ func (s *sender) wroteToPlannerOf(w *wedding.Wedding) bool {
 func (s *sender) sharesMailbox(at membership) bool {
 	return len(s.receiver.Owner) == 0 && slices.ContainsFunc(at.row.Methods, func(m tracking.Method) bool {
 		entry, ok := s.Registry.Lookup(m.Integration)
-		return ok && entry.MailAccount() == s.receiver.ID && !at.w.Peek(m.Address).DeliveredAt.IsZero()
+		return ok && entry.MailAccount() == s.receiver.ID && !at.w.Recipients.Peek(m.Address).DeliveredAt.IsZero()
 	})
 }

@@ -24,7 +24,7 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 	if err != nil {
 		return false, err
 	}
-	over := w != nil && (w.Status() == facts.Cancelled || w.Over(s.Now()))
+	over := w != nil && (w.Facts.Status() == facts.Cancelled || w.Snapshot().Over(s.Now()))
 	if over && signal.Text == "" { // deleting an entry declines it
 		return false, facts.ErrOver
 	}
@@ -41,8 +41,8 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 		}
 		return s.handleReply(ctx, in, &described) // the note may be about another wedding of the sender's
 	}
-	declinesFormerDate := signal.Declined && w.Postponed()
-	counts := !described.Unverified && w.Status() != facts.Cancelled && !declinesFormerDate
+	declinesFormerDate := signal.Declined && w.Facts.Postponed()
+	counts := !described.Unverified && w.Facts.Status() != facts.Cancelled && !declinesFormerDate
 	for _, m := range senders {
 		r := s.remark(in, &described, m.person)
 		r.Via = answers.ViaCalendar

@@ -61,7 +61,7 @@ func provenVersion(signal *contract.Signal, w *wedding.Wedding, sent way) (uint6
 	if signal.Proof == "" || contract.ReachByKind(sent.Kind).Address != event.AddressEmail {
 		return 0, false
 	}
-	for version, token := range w.RecentTokens(sent.person, sent.To) {
+	for version, token := range w.Signer().RecentTokens(sent.person, sent.To) {
 		if subtle.ConstantTimeCompare([]byte(origin.Proof(token)), []byte(signal.Proof)) == 1 {
 			return version, true
 		}

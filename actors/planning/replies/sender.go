@@ -36,9 +36,9 @@ const removalAnswered = 7 * 24 * time.Hour
 
 // upcoming reports false if the wedding is over, or the person has acknowledged its cancellation or was removed some time ago.
 func (at membership) upcoming(now time.Time) bool {
-	calledOff := at.w.Status() == facts.Cancelled && at.row.Answer != nil
+	calledOff := at.w.Facts.Status() == facts.Cancelled && at.row.Answer != nil
 	longGone := !at.left.IsZero() && now.Sub(at.left) > removalAnswered
-	return !at.w.Over(now) && !calledOff && !longGone
+	return !at.w.Snapshot().Over(now) && !calledOff && !longGone
 }
 
 // sender is an address that has written to an integration.
@@ -98,7 +98,7 @@ func (s *sender) membershipsIn(w *wedding.Wedding) (all []membership) {
 	}
 	for _, r := range w.Recipients {
 		at := slices.IndexFunc(w.Participants, func(p *team.Participant) bool { return p.Owner.Includes(r.Owner) })
-		if at < 0 || len(all) > 0 || w.ParticipantOf(r.Owner) != nil {
+		if at < 0 || len(all) > 0 || w.Participants.ParticipantOf(r.Owner) != nil {
 			continue
 		}
 		if m, _ := s.directory.Describe(r.Address); s.uses(m) {

@@ -96,8 +96,8 @@ func (s *Service) remark(in *event.Integration, signal *contract.Signal, person 
 func onlyQuestion(all []membership, now time.Time) *membership {
 	open := slices.DeleteFunc(slices.Clone(all), func(at membership) bool {
 		sent := at.row.State == tracking.StatePending || at.row.State == tracking.Delivered
-		told := len(at.row.Holds) > 0 || sent || !at.left.IsZero()
-		return !told || at.row.Answer != nil || at.w.Over(now)
+		told := len(at.row.Delivered) > 0 || sent || !at.left.IsZero()
+		return !told || at.row.Answer != nil || at.w.Snapshot().Over(now)
 	})
 	if len(open) != 1 {
 		return nil
@@ -109,14 +109,14 @@ func onlyQuestion(all []membership, now time.Time) *membership {
 func (s *sender) hadLastMessage(signal *contract.Signal, at *membership) bool {
 	written := s.reply(at.row.Person, 0, "", signal).Answer.At
 	return !slices.ContainsFunc(at.row.Methods, func(m tracking.Method) bool {
-		return m.Kind != tracking.KindSystem && at.w.Peek(m.Address).DeliveredAt.After(written)
+		return m.Kind != tracking.KindSystem && at.w.Recipients.Peek(m.Address).DeliveredAt.After(written)
 	})
 }
 
 // confirm records a yes to the values of a version, if the person has the current ones; see [wedding.Wedding.Acknowledge].
 func (s *sender) confirm(ctx context.Context, signal *contract.Signal, at *membership, version uint64) (bool, error) {
 	row := &at.row
-	askedAgain := row.State == tracking.Declined && len(row.Missing) == 0 && at.w.Question(row.Person, s.Now()).NewDate
+	askedAgain := row.State == tracking.Declined && len(row.Missing) == 0 && at.w.Book().Question(row.Person, s.Now()).NewDate
 	informed := row.State == tracking.Delivered || row.State == tracking.StateConfirmed || messaging.StaysAway(row)
 	if !informed && !askedAgain {
 		return false, nil

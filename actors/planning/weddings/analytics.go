@@ -77,19 +77,19 @@ func (c *Client) forAnalytics(ctx context.Context, scan storedScan, found func(*
 		}
 		w.StoredAs(key)
 		w.Recover(gaps)
-		w.Obey(c.s)
+		w.SetPolicy(c.s)
 		c.s.ShowRoles(w)
 		v := w.Outline()
 		out := analytics.Wedding{
 			Key: key, IDs: append([]string{w.ID}, w.Aliases...), Agency: w.Agency, Couple: v.Couple, Venue: v.Place,
-			Status: v.Status, Postponed: v.Postponed, Start: v.Start, StartsAt: w.Start().Time, OverAt: w.OverAt(),
+			Status: v.Status, Postponed: v.Postponed, Start: v.Start, StartsAt: w.Facts.Start().Time, OverAt: w.Snapshot().OverAt(),
 		}
 		if v.GuestCount != nil {
 			out.Guests = new(int64(*v.GuestCount))
 		}
-		for row, confirmed := range w.Attendees(dir) {
+		for row, confirmed := range w.Checker().Attendees(w.Bind(dir)) {
 			p := analytics.Participant{ID: row.ID, Supplier: row.Person, Name: row.Name, Role: row.Role, State: string(row.State), Reason: row.Reason, Confirmed: confirmed}
-			if role := w.ParticipantByID(row.Participant); role != nil {
+			if role := w.Participants.ParticipantByID(row.Participant); role != nil {
 				p.JoinedAt = role.Joined
 			}
 			if row.Answer != nil {

@@ -31,7 +31,7 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 	if err := c.transferSuppliers(ctx, w); err != nil {
 		return err
 	}
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if err := c.Dismiss(ctx, id, p.ID, nil); err != nil && !errors.Is(err, facts.ErrNotFound) {
 			return err
 		}

@@ -62,7 +62,7 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	isNew := w.V == 0 && w.WeddingID != ""
 	named.Strict = (w.Strict || isNew) && !c.mayAssumeCouple(w)
 	named.ID, d.Channels = named.CoupleChannels(cmp.Or(e.Author.Couple(), e.ID))
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if e.reaches(w, p) {
 			d.Channels = collect.AppendNew(d.Channels, p.ChannelsOrDefault()...)
 		}
@@ -73,7 +73,7 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	if e.Changes, err = e.sanitizeItems(d.Channels); err != nil {
 		return d, err
 	}
-	announcements, err := named.Announce(e.Changes)
+	announcements, err := named.Editor().Announce(e.Changes)
 	if err == nil && len(announcements) > 0 && len(d.Channels) == 0 {
 		err = ErrNoChannel
 	}
@@ -119,7 +119,7 @@ func (d *PreparedEdit) add(ev *event.Event, st *facts.Statement, e Edit, now tim
 		return err
 	}
 	start := d.base.Interpret(st).Values()[facts.Start]
-	d.Past = d.Past || d.base.MovesToPast(start, now)
+	d.Past = d.Past || d.base.Facts.MovesToPast(start, now)
 	if d.Past && !e.Past && !e.Approved {
 		return facts.InvalidField(facts.Start, `%s is in the past, but the wedding is still to come; correct it, or let a planner confirm it with "past": true`, start)
 	}

@@ -24,10 +24,10 @@ func (c *Client) NoteTold(ctx context.Context, id, person string) error {
 
 // RemovedRows returns the rows of removed participants; see [wedding.Wedding.RemovedRows]. There are none once the wedding is over.
 func (c *Client) RemovedRows(w *wedding.Wedding) []messaging.Row {
-	if w.Over(c.s.Now()) {
+	if w.Snapshot().Over(c.s.Now()) {
 		return nil
 	}
-	return w.RemovedRows(c.s.Directory())
+	return w.Table().RemovedRows(w.Bind(c.s.Directory()))
 }
 
 // SetParticipant adds or updates a participant, and creates the wedding if necessary. It returns an *event.FieldError
@@ -67,12 +67,12 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 			return err
 		}
 		for _, p := range participants {
-			bookedThere := other != nil && other.ParticipantOf(p.Owner) != nil && !other.Withdrawn(p.Owner)
-			if !bookedThere || w.Withdrawn(p.Owner) {
+			bookedThere := other != nil && other.Participants.ParticipantOf(p.Owner) != nil && !other.Snapshot().Withdrawn(p.Owner)
+			if !bookedThere || w.Snapshot().Withdrawn(p.Owner) {
 				continue
 			}
-			there := other.ParticipantOf(p.Owner)
-			if dates := other.WorkDates(there); slices.ContainsFunc(w.WorkDates(p), func(date string) bool { return slices.Contains(dates, date) }) {
+			there := other.Participants.ParticipantOf(p.Owner)
+			if dates := other.Snapshot().WorkDates(there); slices.ContainsFunc(w.Snapshot().WorkDates(p), func(date string) bool { return slices.Contains(dates, date) }) {
 				found(p, other.Entry(), there)
 			}
 		}

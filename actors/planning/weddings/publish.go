@@ -54,7 +54,7 @@ func (c *Client) Patch(ctx context.Context, id string, version uint64, events []
 // SaveDraft gives a wedding the result of [wedding.Wedding.EditDraft], and changes w in the same way. A zero draft discards the
 // unsent changes. It returns wedding.ErrChanged if the wedding or its draft is no longer as in w.
 func (c *Client) SaveDraft(ctx context.Context, w *wedding.Wedding, d editing.Draft) error {
-	if err := c.s.Command(ctx, w.Name().String(), &keeper.SaveDraft{Revision: w.DraftRevision(), Draft: d}); err != nil {
+	if err := c.s.Command(ctx, w.Name().String(), &keeper.SaveDraft{Revision: w.Editor().DraftRevision(), Draft: d}); err != nil {
 		return err
 	}
 	w.Draft.Replace(d, c.s.Now())

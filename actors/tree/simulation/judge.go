@@ -64,7 +64,7 @@ func (w *world) checkSkip(d *event.Delivery) {
 func (w *world) checkGrant(d *event.Delivery) {
 	p := w.parcels[d.ID]
 	isOpen := func(entry *tracking.Pending) bool { return entry.Open && entry.Stamp.Seq == d.EventSeq }
-	if !slices.ContainsFunc(p.event.tale.keeper.record.Peek(p.route.address()).Pending, isOpen) {
+	if !slices.ContainsFunc(p.event.tale.keeper.record.Recipients.Peek(p.route.address()).Pending, isOpen) {
 		w.fail("%s was sent under a grant that has ended", d.ID)
 	}
 }

@@ -104,7 +104,7 @@ func (w *world) command(k *keeper, change func(*wedding.Wedding) (store bool)) {
 			w.note("fault: unsaved reports lost", nil, k.record.ID)
 			k.record.Recipients, k.stored = k.stored, nil
 		}
-		k.record.Doubt()
+		k.record.Recipients.Doubt()
 	}
 	if k.leaseholder = o; k.stored == nil {
 		k.stored = cloneRecipients(k.record.Recipients)
@@ -119,7 +119,7 @@ func cloneRecipients(all []*tracking.Recipient) []*tracking.Recipient {
 	clones := make([]*tracking.Recipient, len(all))
 	for i, r := range all {
 		own := *r
-		own.Holds, own.Owed, own.Pending = maps.Clone(r.Holds), maps.Clone(r.Owed), nil
+		own.Delivered, own.Owed, own.Pending = maps.Clone(r.Delivered), maps.Clone(r.Owed), nil
 		for _, p := range r.Pending {
 			entry := *p
 			entry.Facts, entry.Values, entry.Raced = slices.Clone(p.Facts), slices.Clone(p.Values), slices.Clone(p.Raced)
@@ -139,7 +139,7 @@ func (w *world) register(t *tale, ds []*event.Delivery) (granted []string) {
 	w.command(t.keeper, func(record *wedding.Wedding) bool {
 		record.Merge(w.clock(), &t.statement)
 		for _, d := range ds {
-			switch r := record.Recipient(w.parcels[d.ID].route.address()); {
+			switch r := record.Recipients.Ensure(w.parcels[d.ID].route.address()); {
 			case d.Replay > 0:
 				r.Expect(d.Contents[0])
 			case r.Grant(d.Contents[0]):

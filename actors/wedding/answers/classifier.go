@@ -245,7 +245,7 @@ func (bk *Book) extendRun(prior priorValue) {
 	})
 	inUse := []string{facts.ValueID(prior.fact, p.Values[prior.fact])}
 	for _, r := range bk.Tracker.RecipientsOf(prior.person) {
-		inUse = append(inUse, facts.ValueID(prior.fact, r.Holds[prior.fact].Value))
+		inUse = append(inUse, facts.ValueID(prior.fact, r.Delivered[prior.fact].Value))
 	}
 	run.trim(inUse)
 }

@@ -122,7 +122,7 @@ func (cp *comparison) confirmedOther(name string) (string, bool) {
 	if !ok || !since(cp.current(name)) || cp.brief.Matches(name, value) {
 		return "", false
 	}
-	return value, !slices.ContainsFunc(cp.withFormer(), func(r *tracking.Recipient) bool { return since(r.Holds[name]) })
+	return value, !slices.ContainsFunc(cp.withFormer(), func(r *tracking.Recipient) bool { return since(r.Delivered[name]) })
 }
 
 // previous returns the value that a message to a recipient replaces.
@@ -174,5 +174,5 @@ func (cp *comparison) wanted(r *tracking.Recipient, name string) bool {
 // wedding may have nothing else to introduce it.
 func (cp *comparison) concerns(r *tracking.Recipient, name, known string) bool {
 	openDate := facts.IsStart(name) && cp.brief.Need == brief.NeedPostponed
-	return openDate && len(r.Holds) == 0 || cp.messenger.Snapshot.ConcernsPerson(cp.brief.Roles, name, known)
+	return openDate && len(r.Delivered) == 0 || cp.messenger.Snapshot.ConcernsPerson(cp.brief.Roles, name, known)
 }

@@ -38,7 +38,7 @@ func (ms *Messenger) reopenUpdate(r *tracking.Recipient, number uint64, lost map
 		return nil
 	}
 	kind := outreach.Change
-	if len(r.Holds) == 0 {
+	if len(r.Delivered) == 0 {
 		kind = outreach.Introduction
 	}
 	c := ms.Tracker.ContentOf(r, names)

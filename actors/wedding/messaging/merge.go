@@ -46,8 +46,8 @@ func (ms *Messenger) InheritRecipient(theirs *tracking.Recipient) *tracking.Reci
 // so the one that is not true counts.
 func (ms *Messenger) inheritValues(r, theirs *tracking.Recipient) {
 	b := ms.Tracker.BriefAt(r)
-	for name, delivered := range theirs.Holds {
-		own, known := r.Holds[name]
+	for name, delivered := range theirs.Delivered {
+		own, known := r.Delivered[name]
 		truth, concerns := b.Facts[name]
 		judged := !facts.IsDetail(name) && (concerns || !facts.IsBooking(name))
 		switch {
@@ -60,19 +60,19 @@ func (ms *Messenger) inheritValues(r, theirs *tracking.Recipient) {
 		case concerns:
 			delivered.Stamp = truth.Stamp
 		}
-		collect.Put(&r.Holds, name, delivered)
+		collect.Put(&r.Delivered, name, delivered)
 	}
 	for _, name := range theirs.Doubts {
 		tracking.MarkUnsure(r, name)
 	}
 	r.Unsaid = collect.AppendNew(r.Unsaid, theirs.Unsaid...)
-	if len(theirs.Holds) == 0 {
+	if len(theirs.Delivered) == 0 {
 		return
 	}
 	r.Calendar = tracking.UnknownCalendar
 	r.Dismissed = false
-	introducedWithoutItems := ms.Filter.Keeps(b.Roles...) && theirs.Holds[facts.Schedule].Value == ""
-	if introducedWithoutItems && r.Holds[facts.Schedule].Value != "" {
+	introducedWithoutItems := ms.Filter.Keeps(b.Roles...) && theirs.Delivered[facts.Schedule].Value == ""
+	if introducedWithoutItems && r.Delivered[facts.Schedule].Value != "" {
 		tracking.MarkUnsure(r, facts.Schedule)
 	}
 }

@@ -50,8 +50,8 @@ type Notice struct {
 	Remark   *answers.Remark `json:"remark,omitempty"`
 	Update   *Update         `json:"update,omitempty"`
 
-	Standing *MirroredChange `json:"standing,omitempty"`
-	Event    *event.Event    `json:"event,omitempty"` // for a webhook
+	Standing *StateChange `json:"standing,omitempty"`
+	Event    *event.Event `json:"event,omitempty"` // for a webhook
 
 	News *event.News `json:"news,omitempty"` // for an update or a reminder, unless it is a repeat
 }

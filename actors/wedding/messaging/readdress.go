@@ -77,7 +77,7 @@ func (ms *Messenger) distrustReplaced(dir reach.Directory, roles []*team.Partici
 		return
 	}
 	for _, m := range methods {
-		if m.Kind == tracking.KindSystem || len(ms.Recipients.At(m).Holds) > 0 {
+		if m.Kind == tracking.KindSystem || len(ms.Recipients.At(m).Delivered) > 0 {
 			continue
 		}
 		for _, r := range ms.Tracker.RecipientsOf(team.KeyOf(roles)) {

@@ -145,7 +145,7 @@ func (rc *RecentChanges) readyAt(roles []*team.Participant, r *tracking.Recipien
 	if len(changes) == 0 { // the message about any other change would bring it along
 		changes = *rc.List
 	}
-	if len(r.Holds) == 0 && !runsheet.DelayedAt(rc.Facts).IsZero() { // the earlier changes went to the person's other addresses
+	if len(r.Delivered) == 0 && !runsheet.DelayedAt(rc.Facts).IsZero() { // the earlier changes went to the person's other addresses
 		changes = collect.Filter(changes, (*UnsettledChange).isDelay)
 	}
 	ready := rc.settledAt()

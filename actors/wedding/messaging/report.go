@@ -90,7 +90,7 @@ func (ms *Messenger) Report(report *Report, now time.Time) (e Effect) {
 		case report.Step == StepDelivered && report.Written != nil:
 			ms.noteWritten(r, c, report.Written, now)
 		case report.Step == StepDelivered:
-			r.Delivered(c, now)
+			r.NoteDelivered(c, now)
 			if !ms.isNeeded(r) {
 				tracking.OweCancellations(r, c)
 			}

@@ -181,8 +181,8 @@ func TestRecipientsAreBounded(t *testing.T) {
 		l.Recipients.Ensure(tracking.Address{Integration: "mail", To: fmt.Sprint(i)})
 		l.send(content(2000+i, fmt.Sprint("+detail", i, "=x")))
 	}
-	if r := l.Recipients.Peek(crm); len(r.Pending) > 64 || len(r.Holds) > 16 || len(*l.Recipients) > 200 {
-		t.Errorf("%d pending deliveries, %d values and %d recipients", len(r.Pending), len(r.Holds), len(*l.Recipients))
+	if r := l.Recipients.Peek(crm); len(r.Pending) > 64 || len(r.Delivered) > 16 || len(*l.Recipients) > 200 {
+		t.Errorf("%d pending deliveries, %d values and %d recipients", len(r.Pending), len(r.Delivered), len(*l.Recipients))
 	}
 }
 

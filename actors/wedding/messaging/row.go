@@ -22,11 +22,11 @@ type Row struct {
 
 	CallTimes []string `json:"callTimes,omitempty" doc:"For a participant, when her work begins on each of her days."`
 
-	State   tracking.State    `json:"state" enum:"unreachable,not_notified,pending,failed,delivered,confirmed,declined,booking_cancelled"`
-	Reason  string            `json:"reason,omitempty" doc:"The reason code of a failure, a refusal or a skip, or why the participant is unreachable."`
-	Holds   map[string]string `json:"holds" doc:"By fact, the value that was last delivered."`
-	Missing []string          `json:"missing,omitempty" doc:"The facts whose current value has not arrived."`
-	Methods []tracking.Method `json:"methods,omitempty"`
+	State     tracking.State    `json:"state" enum:"unreachable,not_notified,pending,failed,delivered,confirmed,declined,booking_cancelled"`
+	Reason    string            `json:"reason,omitempty" doc:"The reason code of a failure, a refusal or a skip, or why the participant is unreachable."`
+	Delivered map[string]string `json:"holds" doc:"By fact, the value that was last delivered."`
+	Missing   []string          `json:"missing,omitempty" doc:"The facts whose current value has not arrived."`
+	Methods   []tracking.Method `json:"methods,omitempty"`
 
 	Omitted  map[string]string `json:"omitted,omitempty" doc:"By fact, why a system's record does not have it: no_field, own_hours, other_day, called_off, edited, released or refused."`
 	Record   *RecordLink       `json:"record,omitempty" doc:"Set if the wedding can be linked to one of the system's records."`

@@ -16,7 +16,7 @@ import (
 // misses it, or if it is essential: the start, a changed place or end, a cancellation, or one of their bookings. p is nil for a person
 // who needs only the essential facts that they have had before, and a cancellation. b is as for Tracker.FactState.
 func (tb *Table) fill(row *Row, b *brief.Brief, names []string, recipients []*tracking.Recipient, p *team.Participant) {
-	row.State, row.Holds = tracking.Delivered, map[string]string{}
+	row.State, row.Delivered = tracking.Delivered, map[string]string{}
 	personal := slices.ContainsFunc(recipients, func(r *tracking.Recipient) bool { return r.Personal })
 	released := personal && b.Released()
 	var bookings []string
@@ -26,13 +26,13 @@ func (tb *Table) fill(row *Row, b *brief.Brief, names []string, recipients []*tr
 	for _, name := range names {
 		var newest facts.DeliveredValue
 		for _, r := range recipients {
-			if delivered, ok := r.Holds[name]; ok && facts.Replaces(delivered, newest) {
+			if delivered, ok := r.Delivered[name]; ok && facts.Replaces(delivered, newest) {
 				newest = delivered
 			}
 		}
 		othersBooking := facts.IsBooking(name) && !slices.Contains(bookings, name)
 		if newest.Value != "" && name != facts.Schedule && !othersBooking {
-			row.Holds[name] = newest.Value
+			row.Delivered[name] = newest.Value
 		}
 		if released && !facts.DecidesNeed(name) {
 			continue
@@ -56,7 +56,7 @@ func (tb *Table) fill(row *Row, b *brief.Brief, names []string, recipients []*tr
 		}
 	}
 	informed := func(r *tracking.Recipient) bool {
-		return len(row.Holds)+len(r.Record.Baseline) > 0 || tb.Facts.Postponed() && len(r.Holds) > 0
+		return len(row.Delivered)+len(r.Record.Baseline) > 0 || tb.Facts.Postponed() && len(r.Delivered) > 0
 	}
 	if row.State == tracking.Delivered && !slices.ContainsFunc(recipients, informed) {
 		row.State = tracking.NotNotified
@@ -76,7 +76,7 @@ func (tb *Table) essential(name, delivered string, recipients []*tracking.Recipi
 	case name == facts.Place, name == facts.End:
 		// A person who joined after the change has missed nothing, and a message to a person includes the place.
 		joinedLater := delivered == "" && slices.ContainsFunc(recipients, func(r *tracking.Recipient) bool {
-			return r.Holds[tb.Facts.StartFact()].Stamp.After(tb.Facts[name].Current().Stamp)
+			return r.Delivered[tb.Facts.StartFact()].Stamp.After(tb.Facts[name].Current().Stamp)
 		})
 		return !joinedLater && tb.Facts.Previous(name).Value != ""
 	}

@@ -133,7 +133,7 @@ func (ms *Messenger) updateSystem(roles []*team.Participant, m tracking.Method, 
 	if returned || !tracking.WasSent(r) {
 		occasion = event.Introduction
 	}
-	hasOnlyBooking := r.Holds[facts.Couple].Value+r.Holds[ms.Facts.StartFact()].Value == "" && slices.Contains(names, ms.Facts.StartFact())
+	hasOnlyBooking := r.Delivered[facts.Couple].Value+r.Delivered[ms.Facts.StartFact()].Value == "" && slices.Contains(names, ms.Facts.StartFact())
 	needsName := (occasion == event.Introduction || hasOnlyBooking) && ms.Facts.Value(facts.Couple) != ""
 	if needsName && ms.Filter.Passes(roles, r.Address, facts.Couple, "") {
 		names = append(names, facts.Couple)

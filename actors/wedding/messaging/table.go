@@ -203,7 +203,7 @@ func (tb *Table) markAssumed(row *Row, p *team.Participant) {
 		return
 	}
 	row.assumed = row.State == tracking.Delivered || tb.Tracker.AsLoaded(p)
-	clear(row.Holds)
+	clear(row.Delivered)
 	if row.State == tracking.Delivered {
 		row.State = tracking.NotNotified
 	}

@@ -59,7 +59,7 @@ func (tb *Table) lacksLink(m tracking.Method) bool {
 			return true
 		}
 	}
-	return decided || m.Link.Default == "" && len(r.Holds) == 0
+	return decided || m.Link.Default == "" && len(r.Delivered) == 0
 }
 
 // omittedAsExpected reports whether the systems' records lack a fact for good, and its value has not changed since. A venue's booking

@@ -31,7 +31,7 @@ func (tb *Table) removedRow(dir reach.Directory, removed *team.Participant) Row 
 	row := Row{
 		ID: p.RemovedRowID(), Kind: tracking.KindPerson, Person: p.PersonKey(),
 		Name: cmp.Or(p.Name, p.ID), Role: p.Role, Phone: cmp.Or(p.Phone, mobile.Contact), Methods: methods,
-		Holds: map[string]string{}, Removed: removed.Removed, NeedsAttention: true,
+		Delivered: map[string]string{}, Removed: removed.Removed, NeedsAttention: true,
 	}
 	row.State, row.Reason = tb.removalState(p)
 	if row.State == tracking.NotNotified && !slices.ContainsFunc(methods, func(m tracking.Method) bool { return m.Unreachable == "" }) {
@@ -67,5 +67,5 @@ func (tb *Table) expectsWork(p *team.Participant, recipients []*tracking.Recipie
 	if person := tb.People.Get(p.PersonKey()); person != nil && person.Answer != nil {
 		return !person.Answer.Declined && person.Values[facts.Status] != facts.Cancelled
 	}
-	return slices.ContainsFunc(recipients, func(r *tracking.Recipient) bool { return len(r.Holds) > 0 })
+	return slices.ContainsFunc(recipients, func(r *tracking.Recipient) bool { return len(r.Delivered) > 0 })
 }

@@ -166,7 +166,7 @@ func (ms *Messenger) Message(n Notice, now time.Time) Message {
 func (ms *Messenger) Redo(to tracking.Address, c event.Content, now time.Time) (Notice, bool) {
 	r := ms.Recipients.Peek(to)
 	p, u := ms.Team.ParticipantOf(r.Owner), &Update{Occasion: event.Difference}
-	if len(r.Holds) == 0 {
+	if len(r.Delivered) == 0 {
 		u.Occasion = event.Introduction
 	}
 	u.Facts = collect.Map(c.Facts, func(f event.Fact) string { return f.Name })

@@ -22,6 +22,6 @@ func (ck *Checker) wasLeftOut(row *messaging.Row) bool {
 		} else if r.Owner.Couple() == "" {
 			return false
 		}
-		return slices.ContainsFunc(row.Missing, func(name string) bool { return filter.Passes(roles, m.Address, name, row.Holds[name]) })
+		return slices.ContainsFunc(row.Missing, func(name string) bool { return filter.Passes(roles, m.Address, name, row.Delivered[name]) })
 	})
 }

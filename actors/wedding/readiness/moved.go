@@ -70,7 +70,7 @@ func (ck *Checker) expectedStarts(rows []messaging.Row) []event.Moment {
 		} else if row.Kind == tracking.KindParticipant {
 			return former
 		}
-		if delivered := row.Holds[facts.Start]; delivered != "" && !facts.Same(facts.Start, delivered, ck.Facts.Start().Text) {
+		if delivered := row.Delivered[facts.Start]; delivered != "" && !facts.Same(facts.Start, delivered, ck.Facts.Start().Text) {
 			// they may have read it
 			expected = append(expected, ck.Facts.Local(delivered))
 		}

@@ -31,7 +31,7 @@ func (s System) News(w *record.Wedding, written []event.Fact) *event.WeddingSumm
 		}
 	}
 	returned := s.Recipient.Record.Marked && w.Status == record.Planned && s.held(facts.Status) != facts.Cancelled && len(sum.Changes) == 0
-	if len(s.Recipient.Holds) == 0 || returned {
+	if len(s.Recipient.Delivered) == 0 || returned {
 		sum.Occasion, sum.Changes = event.Introduction, all
 	}
 	if w.Sheet != nil && slices.ContainsFunc(sum.Changes, func(c event.FactChange) bool { return c.Fact == facts.Schedule }) {
@@ -54,7 +54,7 @@ func (s System) Farewell() *event.WeddingSummary {
 
 // isNews reports whether the system may lack a value.
 func (s System) isNews(f event.Fact) bool {
-	held := s.Recipient.Holds[f.Name]
+	held := s.Recipient.Delivered[f.Name]
 	if f.Name == facts.Status {
 		return (f.Value == facts.Cancelled) != (held.Value == facts.Cancelled)
 	}
@@ -63,9 +63,9 @@ func (s System) isNews(f event.Fact) bool {
 
 // change returns how a value differs from the delivered one.
 func (s System) change(w *record.Wedding, f event.Fact) event.FactChange {
-	name, previous := f.Name, s.Recipient.Holds[f.Name].Value
+	name, previous := f.Name, s.Recipient.Delivered[f.Name].Value
 	if facts.IsStart(name) {
-		name, previous = facts.Start, cmp.Or(previous, s.Recipient.Holds[facts.Start].Value, s.Recipient.Holds[facts.Date].Value)
+		name, previous = facts.Start, cmp.Or(previous, s.Recipient.Delivered[facts.Start].Value, s.Recipient.Delivered[facts.Date].Value)
 	}
 	if w.Rewritten[name] || name == facts.Schedule || facts.Same(name, previous, f.Value) { // a mapping may hide the real values
 		return event.FactChange{Fact: name, Value: w.Values[name]}

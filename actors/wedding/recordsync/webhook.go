@@ -93,9 +93,9 @@ func (s System) takeEcho(name, value string, now time.Time) bool {
 		r.Record.ExpectEcho(name, id, now)
 		r.Record.TakeEcho(name, id, now)
 	}
-	if held := r.Holds[s.storedAs(name)]; !facts.Same(name, held.Value, value) {
+	if held := r.Delivered[s.storedAs(name)]; !facts.Same(name, held.Value, value) {
 		held.Value = value
-		collect.Put(&r.Holds, s.storedAs(name), held)
+		collect.Put(&r.Delivered, s.storedAs(name), held)
 		r.Updated = ""
 	}
 	delete(r.Record.Stated, name)
@@ -169,7 +169,7 @@ func (s System) mayBeWriting(name string, wanted func(value string) bool) bool {
 		case change.Fact != name:
 		case wanted(change.Value):
 			return change.Source != s.source()
-		case !change.Stamp.After(s.Recipient.Holds[s.storedAs(name)].Stamp):
+		case !change.Stamp.After(s.Recipient.Delivered[s.storedAs(name)].Stamp):
 			return false // it had replaced the earlier values before the last write
 		}
 	}
@@ -227,7 +227,7 @@ func (s System) noteOwnHours(value string, now time.Time) {
 	}
 	switch {
 	case facts.Same(facts.Start, value, current.Value):
-		collect.Put(&r.Holds, current.Name, facts.DeliveredValue{Value: current.Value, Stamp: current.Stamp})
+		collect.Put(&r.Delivered, current.Name, facts.DeliveredValue{Value: current.Value, Stamp: current.Stamp})
 		delete(r.Record.Baseline, current.Name)
 		delete(r.Failures, current.Name)
 	case apart && day == facts.DateOf(ceremony.Text):

@@ -87,7 +87,7 @@ func (s System) fillValue(w *record.Wedding, r Request, d *fact.Declaration) boo
 
 // lastRouted returns the newest value of a fact that the system has, or is getting with a delivery.
 func (s System) lastRouted(name string, c event.Content) (value string, ok bool) {
-	held, ok := s.Recipient.Holds[name]
+	held, ok := s.Recipient.Delivered[name]
 	for _, f := range c.Facts {
 		if f.Name == name && !held.Stamp.After(f.Stamp) {
 			return f.Value, true
@@ -144,8 +144,8 @@ func (s System) Compare(w *record.Wedding, accepted time.Time) *tracking.Compari
 			continue
 		}
 		_, owed := s.Recipient.Owed[name]
-		inDoubt := owed || s.Recipient.Holds[name].Unsure
-		_, held := s.Recipient.Holds[s.storedAs(name)]
+		inDoubt := owed || s.Recipient.Delivered[name].Unsure
+		_, held := s.Recipient.Delivered[s.storedAs(name)]
 		unverified := name == facts.Start && !held                            // even a postponed wedding's booking must be on the right day
 		if facts.Same(name, s.held(name), value) && !inDoubt && !unverified { // the vendor's user may have changed it since
 			continue

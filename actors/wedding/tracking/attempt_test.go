@@ -62,11 +62,11 @@ func TestBounceThatOvertakesTheResponse(t *testing.T) {
 	var r tracking.Recipient
 	r.Begin(c)
 	r.Lost(c)
-	if r.Delivered(c, time.Time{}); len(r.Holds)+len(r.Pending) > 0 {
+	if r.NoteDelivered(c, time.Time{}); len(r.Delivered)+len(r.Pending) > 0 {
 		t.Errorf("after the bounce: %+v", r)
 	}
 	r.Begin(c)
-	if r.Delivered(c, time.Time{}); r.Holds[facts.Place].Value != "Barn" {
+	if r.NoteDelivered(c, time.Time{}); r.Delivered[facts.Place].Value != "Barn" {
 		t.Errorf("after sending it again: %+v", r)
 	}
 }

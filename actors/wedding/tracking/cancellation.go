@@ -42,7 +42,7 @@ func CancellationsToRepeat(r *Recipient, c event.Content) []event.Fact {
 
 // cancellationsAfter returns the cancellations that have reached the recipient, and follow a position in the log.
 func (r *Recipient) cancellationsAfter(seq uint64) (all []event.Fact) {
-	for name := range r.Holds {
+	for name := range r.Delivered {
 		if best := r.best(name); facts.DecidesNeed(name) && best.Value == facts.Cancelled && best.Stamp.Seq > seq {
 			all = append(all, event.Fact{Name: name, Value: best.Value, Stamp: best.Stamp})
 		}

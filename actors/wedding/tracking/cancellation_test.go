@@ -38,7 +38,7 @@ func TestEarlierEventSetsACancellationBack(t *testing.T) {
 				r.Begin(c)
 			}
 			if step[0] != '+' {
-				r.Delivered(c, time.Time{})
+				r.NoteDelivered(c, time.Time{})
 				tracking.OweCancellations(&r, c)
 			}
 		}

@@ -64,7 +64,7 @@ func (tr *Tracker) Corrections(r *Recipient, about []event.Fact) (all []Correcti
 
 // newestAt returns the newest values that have reached a recipient. A schedule that is no longer known has no value.
 func (tr *Tracker) newestAt(r *Recipient) (values []event.Fact) {
-	for _, name := range slices.Sorted(maps.Keys(r.Holds)) {
+	for _, name := range slices.Sorted(maps.Keys(r.Delivered)) {
 		best := r.best(name)
 		f := event.Fact{Name: name, Value: best.Value, Stamp: best.Stamp}
 		if name == facts.Schedule {

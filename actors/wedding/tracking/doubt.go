@@ -13,14 +13,14 @@ import (
 // IsUnsure reports whether a recipient may have read another value of a fact than it has.
 func IsUnsure(r *Recipient, name string) bool {
 	_, owed := r.Owed[name]
-	return owed || r.Holds[name].Unsure || slices.Contains(r.Doubts, name)
+	return owed || r.Delivered[name].Unsure || slices.Contains(r.Doubts, name)
 }
 
 // MarkUnsure notes that a recipient may have read another value of a fact than the one that is noted.
 func MarkUnsure(r *Recipient, name string) {
-	if delivered, ok := r.Holds[name]; ok {
+	if delivered, ok := r.Delivered[name]; ok {
 		delivered.Unsure, delivered.Overtaken = true, false
-		r.Holds[name] = delivered
+		r.Delivered[name] = delivered
 	} else {
 		r.Doubts = collect.AppendNew(r.Doubts, name)
 	}
@@ -28,10 +28,10 @@ func MarkUnsure(r *Recipient, name string) {
 
 // doubtsCalendar reports whether a recipient doubts any fact that an invitation shows.
 func (r *Recipient) doubtsCalendar() bool {
-	if r.Holds[facts.Status].Value == facts.Cancelled { // the person's entries are withdrawn, whatever their times
+	if r.Delivered[facts.Status].Value == facts.Cancelled { // the person's entries are withdrawn, whatever their times
 		return IsUnsure(r, facts.Status)
 	}
-	names := slices.AppendSeq(slices.Clone(r.Doubts), maps.Keys(r.Holds))
+	names := slices.AppendSeq(slices.Clone(r.Doubts), maps.Keys(r.Delivered))
 	return slices.ContainsFunc(names, func(name string) bool { return facts.InCalendar(name) && IsUnsure(r, name) })
 }
 
@@ -48,7 +48,7 @@ func SendingOther(r *Recipient, name, value string) bool {
 // has the values of the time when it is written, so its event's own value can no longer have followed.
 func (r *Recipient) toldSince(p *Pending, name string) bool {
 	unwritten := p.Written == outreach.Nothing && (p.Event != 0 || p.Kind != outreach.Nothing)
-	delivered := r.Holds[name].Stamp
+	delivered := r.Delivered[name].Stamp
 	later := delivered.Accepted > p.Stamp.Accepted || delivered.After(p.Stamp) // the pending message's event may have been outdated on arrival
 	return !p.state().observed() && unwritten && later
 }
@@ -82,7 +82,7 @@ func (tr *Tracker) SuspectAttempts(r *Recipient) {
 // suspectChanges allows for a message with any value that a fact has had since a stamp, if the fact has returned to the delivered value.
 func (tr *Tracker) suspectChanges(r *Recipient, since event.Stamp) {
 	for _, c := range tr.Snapshot.History {
-		delivered, ok := r.Holds[c.Fact]
+		delivered, ok := r.Delivered[c.Fact]
 		untold := ok && c.Stamp.Accepted > max(since.Accepted, delivered.Stamp.Accepted)
 		if untold && facts.Same(c.Fact, c.Value, delivered.Value) {
 			MarkUnsure(r, c.Fact)

@@ -122,7 +122,7 @@ func (r *Recipient) expectEchoes(c event.Content, w *Written, history facts.Hist
 // expectChange expects the echo of a written value if that is new to the system.
 func (r *Recipient) expectChange(f event.Fact, w *Written, now time.Time) {
 	id, untouched := facts.ValueID(f.Name, f.Value), w.Untouched[f.Name]
-	held, known := r.Holds[f.Name]
+	held, known := r.Delivered[f.Name]
 	stated, ok := r.Record.Stated[f.Name]
 	same := facts.Same(f.Name, held.Value, f.Value) && !r.Record.lastWroteOther(f.Name, id)
 	editedSince := ok && stated != id
@@ -139,7 +139,7 @@ func (r *Recipient) expectChange(f event.Fact, w *Written, now time.Time) {
 // interimValues returns the values that a fact had between the system's last write and f. An attempt without a response may have
 // written any of them.
 func (r *Recipient) interimValues(f event.Fact, c event.Content, history facts.History) (values []string) {
-	held, known := r.Holds[f.Name]
+	held, known := r.Delivered[f.Name]
 	for _, change := range slices.Backward(history) {
 		if change.Fact != f.Name || change.Stamp.After(f.Stamp) {
 			continue

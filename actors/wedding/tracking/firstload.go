@@ -17,7 +17,7 @@ func (tr *Tracker) AssumeKnown(key string, methods []Method) {
 		}
 		r := tr.Recipients.Ensure(m.Address)
 		*r = *tr.Recipients.RecipientAt(b.Roles, m)
-		r.Holds = maps.Clone(b.Facts)
+		r.Delivered = maps.Clone(b.Facts)
 		r.Contact = Fingerprint(&m)
 	}
 }

@@ -19,7 +19,7 @@ func (r *Recipient) Lost(c event.Content) {
 			r.loseAttempt(p)
 		}
 	}
-	maps.DeleteFunc(r.Holds, func(name string, delivered facts.DeliveredValue) bool {
+	maps.DeleteFunc(r.Delivered, func(name string, delivered facts.DeliveredValue) bool {
 		_, owed := r.Owed[name]
 		repeated := slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return f.Name == name && f.Stamp == delivered.Stamp })
 		return !owed && (repeated || slices.Contains(c.Events, cmp.Or(delivered.By, delivered.Stamp.Seq)))
@@ -36,7 +36,7 @@ func (r *Recipient) loseAttempt(p *Pending) {
 	p.Lost = true
 	for i, name := range p.Facts {
 		if _, owed := r.Owed[name]; !owed && r.hasValueHash(name, p.Values[i]) {
-			delete(r.Holds, name)
+			delete(r.Delivered, name)
 		}
 	}
 }
@@ -67,7 +67,7 @@ func LoseNotice(r *Recipient, key string, by uint64) map[string]string {
 			lost[FactRemoval] = facts.Hash("")
 		}
 	}
-	for name, delivered := range r.Holds {
+	for name, delivered := range r.Delivered {
 		if delivered.By == by {
 			lost[name] = facts.Hash(delivered.Value)
 		}

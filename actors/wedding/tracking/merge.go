@@ -15,9 +15,9 @@ func (rs *Recipients) Absorb(other *Recipient) {
 	}
 	r.Finished, r.Setbacks = max(r.Finished, other.Finished), r.Setbacks+other.Setbacks
 	r.Record.inheritEchoes(&other.Record)
-	for name := range other.Holds { // r has had the later delivery
-		best, last := other.best(name), other.Holds[name]
-		if own, ok := r.Holds[name]; ok {
+	for name := range other.Delivered { // r has had the later delivery
+		best, last := other.best(name), other.Delivered[name]
+		if own, ok := r.Delivered[name]; ok {
 			last = own
 		}
 		r.noteArrival(event.Fact{Name: name, Value: best.Value, Stamp: best.Stamp}, true)
@@ -50,8 +50,8 @@ func (rs *Recipients) OverruleSystems(other *Recipients) {
 			continue
 		}
 		r.Owed, r.Pending = nil, nil
-		for name, delivered := range r.Holds {
-			r.Holds[name] = facts.DeliveredValue{Value: delivered.Value}
+		for name, delivered := range r.Delivered {
+			r.Delivered[name] = facts.DeliveredValue{Value: delivered.Value}
 		}
 	}
 }
@@ -59,9 +59,9 @@ func (rs *Recipients) OverruleSystems(other *Recipients) {
 // NoteShownPlace records the place for the people who have read it only in the duplicate's cancellation.
 func (tr *Tracker) NoteShownPlace() {
 	for _, r := range *tr.Recipients {
-		readCancellation := r.Personal && r.Holds[facts.Status].Value == facts.Cancelled
-		if readCancellation && r.Holds[facts.Place].Value == "" && tr.Facts.Value(facts.Place) != "" {
-			r.Holds[facts.Place] = tr.Snapshot.Current(facts.Place)
+		readCancellation := r.Personal && r.Delivered[facts.Status].Value == facts.Cancelled
+		if readCancellation && r.Delivered[facts.Place].Value == "" && tr.Facts.Value(facts.Place) != "" {
+			r.Delivered[facts.Place] = tr.Snapshot.Current(facts.Place)
 		}
 	}
 }

@@ -30,9 +30,9 @@ const UnknownCalendar = "?"
 
 // ValueOf returns the value of a fact that a recipient was told. Either of two facts gives the start.
 func ValueOf(r *Recipient, name string) (facts.DeliveredValue, bool) {
-	delivered, ok := r.Holds[name]
+	delivered, ok := r.Delivered[name]
 	if !ok && facts.IsStart(name) {
-		delivered = cmp.Or(r.Holds[facts.Start], r.Holds[facts.Date])
+		delivered = cmp.Or(r.Delivered[facts.Start], r.Delivered[facts.Date])
 		ok = delivered != facts.DeliveredValue{}
 	}
 	return delivered, ok
@@ -40,13 +40,13 @@ func ValueOf(r *Recipient, name string) (facts.DeliveredValue, bool) {
 
 // Mentions reports whether a recipient was told a fact, or has a pending message about it.
 func Mentions(r *Recipient, name string) bool {
-	_, ok := r.Holds[name]
+	_, ok := r.Delivered[name]
 	return ok || slices.ContainsFunc(r.Pending, func(p *Pending) bool { return slices.Contains(p.Facts, name) })
 }
 
 // LacksDetail reports whether an event has a field other than its facts that the recipient has not had.
 func LacksDetail(r *Recipient, c event.Content) bool {
-	return slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return facts.IsDetail(f.Name) && r.Holds[f.Name].Value != f.Value })
+	return slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return facts.IsDetail(f.Name) && r.Delivered[f.Name].Value != f.Value })
 }
 
 // HasNews reports whether a pending message may still tell something about the wedding.
@@ -103,7 +103,7 @@ func BeginMessage(r *Recipient, c event.Content, kind outreach.Kind, values []ev
 }
 
 func (r *Recipient) hasValueHash(name, value string) bool {
-	delivered := r.Holds[name].Value
+	delivered := r.Delivered[name].Value
 	if name == facts.Status {
 		delivered = cmp.Or(delivered, facts.Planned)
 	}
@@ -127,7 +127,7 @@ func (tr *Tracker) MessageArrived(r *Recipient, c event.Content, sent *SentValue
 	}
 	r.trimDetails()
 	maps.DeleteFunc(r.Failures, func(name string, f Failure) bool { // the person needs no message with these values
-		return !IsUnsure(r, name) && r.hasValueHash(name, facts.Hash(f.Value)) && !r.Holds[name].Overtaken
+		return !IsUnsure(r, name) && r.hasValueHash(name, facts.Hash(f.Value)) && !r.Delivered[name].Overtaken
 	})
 	r.Unsaid = sent.Unsaid
 	r.Dismissed = r.Dismissed && !tr.Snapshot.Admits(r.Owner)
@@ -141,10 +141,10 @@ func (tr *Tracker) MessageArrived(r *Recipient, c event.Content, sent *SentValue
 
 // noteValue records one value of a message. last is false if another attempt has begun since, so that their order is unknown.
 func (r *Recipient) noteValue(f event.Fact, by uint64, last bool) {
-	before, ok := r.Holds[f.Name]
+	before, ok := r.Delivered[f.Name]
 	raced := ok && !last && before.Stamp.After(f.Stamp)
 	unsure := raced && !facts.Same(f.Name, before.Value, f.Value)
-	collect.Put(&r.Holds, f.Name, facts.DeliveredValue{Value: f.Value, Stamp: f.Stamp, By: by, Unsure: unsure})
+	collect.Put(&r.Delivered, f.Name, facts.DeliveredValue{Value: f.Value, Stamp: f.Stamp, By: by, Unsure: unsure})
 	delete(r.Owed, f.Name)
 	delete(r.Failures, f.Name)
 	r.Doubts = slices.DeleteFunc(r.Doubts, func(name string) bool { return name == f.Name })
@@ -154,9 +154,9 @@ func (r *Recipient) noteValue(f event.Fact, by uint64, last bool) {
 func (tr *Tracker) overtakeOthers(r *Recipient, values []event.Fact) {
 	for _, other := range tr.RecipientsOf(tr.PersonKey(r)) {
 		for _, f := range values {
-			if delivered, ok := other.Holds[f.Name]; ok && other != r {
+			if delivered, ok := other.Delivered[f.Name]; ok && other != r {
 				delivered.Overtaken = delivered.Unsure || !facts.Same(f.Name, delivered.Value, f.Value)
-				other.Holds[f.Name] = delivered
+				other.Delivered[f.Name] = delivered
 			}
 		}
 	}
@@ -206,7 +206,7 @@ func (tr *Tracker) EventArrived(r *Recipient, c event.Content) {
 	}
 	if facts.HasFact(c.Facts, facts.Schedule) && tr.Snapshot.Itemized() && !tr.Snapshot.Admits(r.Owner) {
 		// the person has left, so it was sent without the items
-		delete(r.Holds, facts.Schedule)
+		delete(r.Delivered, facts.Schedule)
 	}
 	tr.overtakeOthers(r, c.Facts)
 }
@@ -220,7 +220,7 @@ func SendsAlone(r *Recipient, c event.Content) bool {
 // HadMessage reports whether the event at a position in the log has a pending message at a recipient, or has brought it the schedule.
 func HadMessage(r *Recipient, seq uint64) bool {
 	own := func(p *Pending) bool { return p.Stamp.Seq == seq && p.Correction == "" }
-	return seq != 0 && (r.Holds[facts.Schedule].By == seq || slices.ContainsFunc(r.Pending, own))
+	return seq != 0 && (r.Delivered[facts.Schedule].By == seq || slices.ContainsFunc(r.Pending, own))
 }
 
 // AwaitsOtherStart reports whether a pending delivery may replace the start that a recipient has.
@@ -243,7 +243,7 @@ func Lapsed(r *Recipient, c event.Content) bool {
 // TriggeringFacts returns the facts for which a pending message may be worth sending. Every message shows the couple's name, although
 // not all record it, so it is no reason if an event only repeats it.
 func TriggeringFacts(r *Recipient, c event.Content) []event.Fact {
-	if _, recorded := r.Holds[facts.Couple]; recorded || len(r.Holds) == 0 {
+	if _, recorded := r.Delivered[facts.Couple]; recorded || len(r.Delivered) == 0 {
 		return c.Facts
 	}
 	return collect.Filter(c.Facts, func(f event.Fact) bool { return f.Name != facts.Couple || slices.Contains(c.Events, f.Stamp.Seq) })
@@ -252,7 +252,7 @@ func TriggeringFacts(r *Recipient, c event.Content) []event.Fact {
 // MayHaveLink reports whether a message may have reached a recipient.
 func MayHaveLink(r *Recipient) bool {
 	inFlight := slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.state().mayArrive() })
-	return len(r.Holds)+len(r.Doubts) > 0 || r.Dismissed || inFlight
+	return len(r.Delivered)+len(r.Doubts) > 0 || r.Dismissed || inFlight
 }
 
 // invitationRefused plans another attempt after a message has been dead-lettered, if it had an invitation.

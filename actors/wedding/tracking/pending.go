@@ -151,7 +151,7 @@ func (r *Recipient) Begin(c event.Content) (store bool) {
 
 // setsBack reports whether the recipient has a newer and different value of a fact.
 func (r *Recipient) setsBack(f event.Fact) bool {
-	delivered := r.Holds[f.Name]
+	delivered := r.Delivered[f.Name]
 	return delivered.Stamp.After(f.Stamp) && !facts.Same(f.Name, delivered.Value, f.Value)
 }
 
@@ -232,8 +232,8 @@ func (r *Recipient) Skip(c event.Content) {
 	}
 }
 
-// Delivered finishes a delivery that the vendor has accepted.
-func (r *Recipient) Delivered(c event.Content, now time.Time) { r.deliver(c, c.Facts, now) }
+// NoteDelivered finishes a delivery that the vendor has accepted.
+func (r *Recipient) NoteDelivered(c event.Content, now time.Time) { r.deliver(c, c.Facts, now) }
 
 // deliver finishes an accepted delivery whose request had the given values.
 func (r *Recipient) deliver(c event.Content, values []event.Fact, now time.Time) {
@@ -244,7 +244,7 @@ func (r *Recipient) deliver(c event.Content, values []event.Fact, now time.Time)
 	c.Facts = values
 	for _, f := range c.Facts {
 		raced := slices.Contains(ended.raced, f.Name)
-		if _, known := r.Holds[f.Name]; raced && !known { // the other attempt got no response
+		if _, known := r.Delivered[f.Name]; raced && !known { // the other attempt got no response
 			r.noteArrival(event.Fact{Name: f.Name}, false)
 		}
 		r.noteArrival(f, raced || !found) // a repeated report must not cancel a correction
@@ -272,13 +272,13 @@ func (r *Recipient) Fail(c event.Content, outcome event.Outcome, reason string) 
 // suspect allows for an attempt that got no response, and may have arrived at any time until now.
 func (r *Recipient) suspect(c event.Content) {
 	for _, f := range c.Facts {
-		switch delivered, ok := r.Holds[f.Name]; {
+		switch delivered, ok := r.Delivered[f.Name]; {
 		case !ok || facts.Same(f.Name, delivered.Value, f.Value):
 		case r.best(f.Name).Stamp.After(f.Stamp):
 			r.noteArrival(f, true)
 		default:
 			delivered.Unsure = true
-			r.Holds[f.Name] = delivered
+			r.Delivered[f.Name] = delivered
 		}
 		for _, p := range r.Pending {
 			if !facts.SamePublish(p.Stamp, f.Stamp) || p.Correction != "" {

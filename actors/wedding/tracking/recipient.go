@@ -27,8 +27,8 @@ type Recipient struct {
 	// Dismissed is set from a removal until the next introduction, because an earlier message may still arrive.
 	Dismissed bool `json:"dismissed,omitempty"`
 
-	Holds map[string]facts.DeliveredValue `json:"holds,omitempty"` // by fact, the value that arrived last
-	Owed  map[string]facts.DeliveredValue `json:"owed,omitempty"`  // by fact, a newer value that an older one has overwritten
+	Delivered map[string]facts.DeliveredValue `json:"holds,omitempty"` // by fact, the value that arrived last
+	Owed      map[string]facts.DeliveredValue `json:"owed,omitempty"`  // by fact, a newer value that an older one has overwritten
 
 	Pending     []*Pending         `json:"pending,omitempty"`
 	Failures    map[string]Failure `json:"failures,omitempty"` // by fact, the newest value that did not arrive
@@ -67,7 +67,7 @@ const detailsKept = 16
 func (r *Recipient) Superseded(c event.Content) bool {
 	outdated := false
 	for _, f := range c.Facts {
-		delivered, ok := r.Holds[f.Name]
+		delivered, ok := r.Delivered[f.Name]
 		_, owed := r.Owed[f.Name]
 		needsRepeat := f.Stamp.After(delivered.Stamp) && (owed || delivered.Unsure)
 		switch {
@@ -91,7 +91,7 @@ func (r *Recipient) Replaced(c event.Content, resentUpTo uint64) bool {
 			resent := s.Seq >= f.Stamp.Seq && s.Seq < resentUpTo
 			return s.After(f.Stamp) && !facts.SamePublish(s, f.Stamp) && !resent
 		}
-		delivered, ok := r.Holds[f.Name]
+		delivered, ok := r.Delivered[f.Name]
 		newer, same := ok && later(delivered.Stamp), ok && facts.Same(f.Name, delivered.Value, f.Value)
 		for _, p := range r.Pending {
 			at := slices.Index(p.Facts, f.Name)
@@ -114,7 +114,7 @@ func (r *Recipient) Replaced(c event.Content, resentUpTo uint64) bool {
 func (r *Recipient) Repeated(c event.Content) bool {
 	for _, f := range c.Facts {
 		later := func(s event.Stamp) bool { return s.After(f.Stamp) && !facts.SamePublish(s, f.Stamp) }
-		delivered := r.Holds[f.Name]
+		delivered := r.Delivered[f.Name]
 		pending := slices.ContainsFunc(r.Pending, func(p *Pending) bool {
 			at := slices.Index(p.Facts, f.Name)
 			return at >= 0 && later(p.Stamp) && p.Values[at] == facts.Hash(f.Value)
@@ -129,7 +129,7 @@ func (r *Recipient) Repeated(c event.Content) bool {
 // Has reports whether a delivery has already arrived.
 func (r *Recipient) Has(c event.Content) bool {
 	return slices.ContainsFunc(c.Facts, func(f event.Fact) bool {
-		return r.Holds[f.Name].Stamp == f.Stamp && slices.Contains(c.Events, f.Stamp.Seq)
+		return r.Delivered[f.Name].Stamp == f.Stamp && slices.Contains(c.Events, f.Stamp.Seq)
 	})
 }
 
@@ -151,7 +151,7 @@ func (r *Recipient) receive(c event.Content, unordered bool) {
 // noteArrival updates the recipient's value of one fact. If that is not the newest value to have arrived, the newest becomes owed.
 func (r *Recipient) noteArrival(f event.Fact, unordered bool) {
 	got := facts.DeliveredValue{Value: f.Value, Stamp: f.Stamp}
-	delivered, ok := r.Holds[f.Name]
+	delivered, ok := r.Delivered[f.Name]
 	_, owed := r.Owed[f.Name]
 	best := got
 	if before := r.best(f.Name); ok && before.Stamp.After(got.Stamp) {
@@ -162,11 +162,11 @@ func (r *Recipient) noteArrival(f event.Fact, unordered bool) {
 	}
 	unsure := unordered && (owed || delivered.Unsure)
 	if facts.IsDetail(f.Name) || !unsure && facts.Same(f.Name, got.Value, best.Value) {
-		collect.Put(&r.Holds, f.Name, best)
+		collect.Put(&r.Delivered, f.Name, best)
 		delete(r.Owed, f.Name)
 		return
 	}
-	collect.Put(&r.Holds, f.Name, got)
+	collect.Put(&r.Delivered, f.Name, got)
 	collect.Put(&r.Owed, f.Name, best)
 	r.Setbacks++
 	if !r.Personal {
@@ -179,23 +179,23 @@ func (r *Recipient) best(name string) facts.DeliveredValue {
 	if owed, ok := r.Owed[name]; ok {
 		return owed
 	}
-	return r.Holds[name]
+	return r.Delivered[name]
 }
 
 func (r *Recipient) trimDetails() {
-	if len(r.Holds) <= detailsKept {
+	if len(r.Delivered) <= detailsKept {
 		return
 	}
-	details := slices.DeleteFunc(slices.Sorted(maps.Keys(r.Holds)), func(name string) bool { return !facts.IsDetail(name) })
-	slices.SortStableFunc(details, func(a, b string) int { return r.Holds[b].Stamp.Compare(r.Holds[a].Stamp) })
+	details := slices.DeleteFunc(slices.Sorted(maps.Keys(r.Delivered)), func(name string) bool { return !facts.IsDetail(name) })
+	slices.SortStableFunc(details, func(a, b string) int { return r.Delivered[b].Stamp.Compare(r.Delivered[a].Stamp) })
 	for _, name := range details[min(len(details), detailsKept):] {
-		delete(r.Holds, name)
+		delete(r.Delivered, name)
 	}
 }
 
 // ForgetValues forgets what was sent to a recipient, because it went to another address.
 func ForgetValues(r *Recipient) {
-	r.Holds = nil
+	r.Delivered = nil
 	r.Owed = nil
 	r.Failures = nil
 	r.Updated = ""
@@ -206,12 +206,12 @@ func ForgetValues(r *Recipient) {
 }
 
 // WasSent reports whether anything has been sent to the recipient, or is about to be.
-func WasSent(r *Recipient) bool { return len(r.Holds)+len(r.Pending)+len(r.Record.Baseline) > 0 }
+func WasSent(r *Recipient) bool { return len(r.Delivered)+len(r.Pending)+len(r.Record.Baseline) > 0 }
 
 // ValuesOf returns the delivered value of each fact. The start and the date stand in for each other.
 func ValuesOf(r *Recipient) map[string]string {
-	values := make(map[string]string, len(r.Holds))
-	for name, delivered := range r.Holds {
+	values := make(map[string]string, len(r.Delivered))
+	for name, delivered := range r.Delivered {
 		values[name] = delivered.Value
 	}
 	values[facts.Start], values[facts.Date] = NewestValue([]*Recipient{r}, facts.Start).Value, NewestValue([]*Recipient{r}, facts.Date).Value
@@ -220,7 +220,7 @@ func ValuesOf(r *Recipient) map[string]string {
 
 // LastSent returns the latest Stamp.Accepted of a fact's delivered, failed and pending values.
 func LastSent(r *Recipient, name string) int64 {
-	last := max(r.Holds[name].Stamp.Accepted, r.Failures[name].Stamp.Accepted)
+	last := max(r.Delivered[name].Stamp.Accepted, r.Failures[name].Stamp.Accepted)
 	for _, p := range r.Pending {
 		if slices.Contains(p.Facts, name) {
 			last = max(last, p.Stamp.Accepted)

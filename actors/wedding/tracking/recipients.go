@@ -94,7 +94,7 @@ func (rs *Recipients) Reaching(p *team.Participant) []*Recipient {
 
 // OutOfUse reports whether a recipient has received the wedding at an address that none of some methods leads to.
 func (rs *Recipients) OutOfUse(r *Recipient, methods []Method) bool {
-	return len(r.Holds) > 0 && !slices.ContainsFunc(methods, func(m Method) bool { return m.Address == r.Address && len(rs.At(m).Holds) > 0 })
+	return len(r.Delivered) > 0 && !slices.ContainsFunc(methods, func(m Method) bool { return m.Address == r.Address && len(rs.At(m).Delivered) > 0 })
 }
 
 // SharesMessages reports whether a mail to a recipient may also have gone to a colleague, in which case its token has no tag.

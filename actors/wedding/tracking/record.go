@@ -123,7 +123,7 @@ func (r *Recipient) keepUnwrittenTimes(w *Written) {
 	last := cmp.Or(r.Record.Compared, w.Compared)
 	for name := range w.Compared.Times {
 		if reason := w.Omitted[name]; reason == record.ReasonRefused || reason == record.ReasonReleased {
-			w.Compared.Times[name] = cmp.Or(r.Holds[name].Value, last.Times[name])
+			w.Compared.Times[name] = cmp.Or(r.Delivered[name].Value, last.Times[name])
 		}
 	}
 }
@@ -144,16 +144,16 @@ func (r *Recipient) writtenStamp(f event.Fact, c event.Content) event.Stamp {
 // Omit notes that a system's record lacks the value of a fact, and that sending it again would not help.
 func Omit(r *Recipient, f event.Fact, reason string) {
 	if _, noted := r.Record.Baseline[f.Name]; !noted {
-		collect.Put(&r.Record.Baseline, f.Name, facts.ValueID(f.Name, cmp.Or(r.Holds[f.Name].Value, f.Value)))
+		collect.Put(&r.Record.Baseline, f.Name, facts.ValueID(f.Name, cmp.Or(r.Delivered[f.Name].Value, f.Value)))
 	}
-	delete(r.Holds, f.Name)
+	delete(r.Delivered, f.Name)
 	delete(r.Owed, f.Name)
 	collect.Put(&r.Failures, f.Name, Failure{facts.DeliveredValue{Value: f.Value, Stamp: f.Stamp}, event.Skipped, reason})
 }
 
 // NoteEdited notes that a record has another value in place of a fact's, which the vendor's user has entered.
 func NoteEdited(r *Recipient, f event.Fact, found string) {
-	r.Holds[f.Name] = facts.DeliveredValue{Value: found, Stamp: r.Holds[f.Name].Stamp}
+	r.Delivered[f.Name] = facts.DeliveredValue{Value: found, Stamp: r.Delivered[f.Name].Stamp}
 	delete(r.Failures, f.Name)
 	if !facts.Same(f.Name, found, f.Value) {
 		collect.Put(&r.Failures, f.Name, Failure{facts.DeliveredValue{Value: f.Value, Stamp: f.Stamp}, event.Skipped, record.ReasonEdited})

@@ -31,14 +31,14 @@ func (p *Pending) isRemoval() bool { return cmp.Or(p.Written, p.Kind) == outreac
 // MayKnowWedding reports whether a message about the wedding may have reached a person's address, or still will.
 func MayKnowWedding(r *Recipient) bool {
 	arrives := func(p *Pending) bool { return p.state().mayArrive() || p.Correction == "" } // an introduction that still waits is dropped
-	return len(r.Holds)+len(r.Doubts) > 0 || slices.ContainsFunc(r.Pending, arrives)
+	return len(r.Delivered)+len(r.Doubts) > 0 || slices.ContainsFunc(r.Pending, arrives)
 }
 
 // IsOwedRemoval reports whether the message about the last removal has yet to arrive at an address.
 func IsOwedRemoval(r *Recipient) bool { return r.Farewell != nil && r.Farewell.State != Delivered }
 
 // HasReadRemoval reports whether the last message that may have reached a person's address is the removal.
-func HasReadRemoval(r *Recipient) bool { return r.Dismissed && len(r.Holds) == 0 }
+func HasReadRemoval(r *Recipient) bool { return r.Dismissed && len(r.Delivered) == 0 }
 
 // knowsRemoval reports whether a removal has arrived. A system's is not tracked, and neither is one that an earlier release has sent.
 func (r *Recipient) knowsRemoval() bool {
@@ -57,7 +57,7 @@ func IsReleased(r *Recipient, p *team.Participant) bool {
 	if r.knowsRemoval() {
 		return true
 	}
-	stands := func(name string) bool { return r.Holds[name].Value != facts.Cancelled }
+	stands := func(name string) bool { return r.Delivered[name].Value != facts.Cancelled }
 	return !stands(facts.Status) || len(p.Bookings) > 0 && !slices.ContainsFunc(p.Bookings, stands)
 }
 

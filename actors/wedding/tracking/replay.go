@@ -24,7 +24,7 @@ func (r *Recipient) Arrived(c event.Content) {
 	ended, pending := r.finish(c)
 	var last, overwritten event.Content
 	for _, f := range c.Facts {
-		switch delivered, ok := r.Holds[f.Name]; {
+		switch delivered, ok := r.Delivered[f.Name]; {
 		case !ok || pending || delivered.Stamp.Seq < f.Stamp.Seq:
 			last.Facts = append(last.Facts, f)
 		case f.Stamp.After(r.best(f.Name).Stamp):

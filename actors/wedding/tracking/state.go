@@ -55,7 +55,7 @@ func (tr *Tracker) FactState(b *brief.Brief, recipients []*Recipient, name strin
 			return p.Values[at] == facts.Hash(current.Value) || asStated || facts.SamePublish(p.Stamp, claim.Stamp)
 		}
 		causesUpdate := func(p *Pending) bool {
-			return r.Holds[name].Value != "" && !tr.derives(r, name) && slices.Contains(p.Facts, tr.Facts.Cause(name))
+			return r.Delivered[name].Value != "" && !tr.derives(r, name) && slices.Contains(p.Facts, tr.Facts.Cause(name))
 		}
 		pending, refusal := r.pendingState(func(p *Pending) bool { return bringsValue(p) || causesUpdate(p) })
 		switch {
@@ -81,7 +81,7 @@ func (tr *Tracker) FactState(b *brief.Brief, recipients []*Recipient, name strin
 // Tracker.FactState.
 func (tr *Tracker) arrived(b *brief.Brief, r *Recipient, name string) bool {
 	if !r.Personal {
-		return !r.Holds[name].Unsure && tr.HasCurrent(r, name)
+		return !r.Delivered[name].Unsure && tr.HasCurrent(r, name)
 	}
 	delivered, _ := ValueOf(r, name)
 	return !delivered.Unsure && !delivered.Overtaken && tr.reached(b, r, name)
@@ -92,8 +92,8 @@ func (tr *Tracker) HasCurrent(r *Recipient, name string) bool {
 	if r.Personal {
 		return tr.reached(tr.BriefAt(r), r, name)
 	}
-	delivered, ok := r.Holds[name]
-	start, hasStart := r.Holds[facts.Start]
+	delivered, ok := r.Delivered[name]
+	start, hasStart := r.Delivered[facts.Start]
 	startGivesDate := name == facts.Date && hasStart && !delivered.Stamp.After(start.Stamp)
 	switch {
 	case startGivesDate && start.Stamp == tr.Facts[name].Current().Stamp:
@@ -132,7 +132,7 @@ func (tr *Tracker) IsCurrentAt(b *brief.Brief, r *Recipient, name string) bool {
 
 // KnowsDate reports whether a recipient has a start on the wedding's date.
 func (tr *Tracker) KnowsDate(r *Recipient) bool {
-	delivered := r.Holds[facts.Start].Value
+	delivered := r.Delivered[facts.Start].Value
 	return delivered != "" && facts.DayOf(tr.Facts.Local(delivered)).Equal(facts.DayOf(tr.Facts.Start()))
 }
 
@@ -147,7 +147,7 @@ func (tr *Tracker) derives(r *Recipient, name string) bool {
 
 // canDerive reports whether a recipient derives a fact from its cause, and has the last statement about the fact itself.
 func (tr *Tracker) canDerive(r *Recipient, name string) bool {
-	delivered, ok := r.Holds[name]
+	delivered, ok := r.Delivered[name]
 	if !ok || !tr.derives(r, name) {
 		return false
 	}
@@ -158,15 +158,15 @@ func (tr *Tracker) canDerive(r *Recipient, name string) bool {
 // sentOnlyCause reports whether a person was sent an event with a fact's cause but without the fact, such as a new date without an
 // end. Unlike a message, that message has shown the result without recording it.
 func (tr *Tracker) sentOnlyCause(r *Recipient, name string) bool {
-	cause, ok := r.Holds[tr.Facts.Cause(name)]
-	return ok && cause.By == 0 && cause.Stamp.After(r.Holds[name].Stamp)
+	cause, ok := r.Delivered[tr.Facts.Cause(name)]
+	return ok && cause.By == 0 && cause.Stamp.After(r.Delivered[name].Stamp)
 }
 
 // onlyRestated reports whether a fact has followed its cause at a person, and later statements have not changed it.
 func (tr *Tracker) onlyRestated(r *Recipient, name string) bool {
-	cause := r.Holds[tr.Facts.Cause(name)].Stamp
+	cause := r.Delivered[tr.Facts.Cause(name)].Stamp
 	since := func(c facts.Change) bool { return c.Stamp.Accepted > cause.Accepted }
-	restated := cause.After(r.Holds[name].Stamp) && tr.Facts[name].Current().Stamp.Accepted > cause.Accepted
+	restated := cause.After(r.Delivered[name].Stamp) && tr.Facts[name].Current().Stamp.Accepted > cause.Accepted
 	historyCovers := len(tr.Snapshot.History) > 0 && !since(tr.Snapshot.History[0])
 	changesIt := func(c facts.Change) bool { return c.Fact == name && since(c) }
 	return restated && historyCovers && !slices.ContainsFunc(tr.Snapshot.History, changesIt)
@@ -174,8 +174,8 @@ func (tr *Tracker) onlyRestated(r *Recipient, name string) bool {
 
 // setBack reports whether a fact has followed its cause at a recipient, and a statement has since restored its value.
 func (tr *Tracker) setBack(r *Recipient, name string) bool {
-	stated, cause := tr.Facts[name].Current().Stamp, r.Holds[tr.Facts.Cause(name)].Stamp
-	restated := cause.After(r.Holds[name].Stamp) && stated.After(cause) && !facts.SamePublish(stated, cause)
+	stated, cause := tr.Facts[name].Current().Stamp, r.Delivered[tr.Facts.Cause(name)].Stamp
+	restated := cause.After(r.Delivered[name].Stamp) && stated.After(cause) && !facts.SamePublish(stated, cause)
 	changesIt := func(c facts.Change) bool { return c.Fact == name && c.Stamp.After(cause) && !c.Stamp.After(stated) }
 	return restated && slices.ContainsFunc(tr.Snapshot.History, changesIt)
 }
@@ -184,13 +184,13 @@ func (tr *Tracker) setBack(r *Recipient, name string) bool {
 // once it has items, and a start if an event has restated the planned start during a delay.
 func (tr *Tracker) Drifted(r *Recipient, name string) bool {
 	if name == facts.Schedule {
-		return tr.Snapshot.Itemized() && r.Holds[name].Value != ""
+		return tr.Snapshot.Itemized() && r.Delivered[name].Value != ""
 	}
 	if name == facts.Start {
-		delivered := r.Holds[name]
+		delivered := r.Delivered[name]
 		return delivered.Stamp.After(tr.Facts[facts.Delay].Current().Stamp) && runsheet.IsPlannedStart(tr.Facts, delivered.Value)
 	}
-	delivered, cause, stated := r.Holds[name], tr.Facts.Cause(name), tr.Facts[name].Current()
+	delivered, cause, stated := r.Delivered[name], tr.Facts.Cause(name), tr.Facts[name].Current()
 	if delivered.Value == "" || cause == "" || tr.derives(r, name) {
 		return false
 	}

@@ -119,7 +119,7 @@ func (tr *Tracker) RoutedContent(r *Recipient, s *facts.Statement, c event.Conte
 	if !r.Personal || tr.Snapshot.Sheets == nil {
 		return c, false
 	}
-	lacks := r.Holds[facts.Schedule].Value != tr.Snapshot.ScheduleFor(tr.PersonKey(r))
+	lacks := r.Delivered[facts.Schedule].Value != tr.Snapshot.ScheduleFor(tr.PersonKey(r))
 	movesItems := tr.Snapshot.Itemized() && facts.States(s, facts.Start) && !s.Keep
 	if facts.States(s, facts.Schedule) || movesItems && lacks {
 		return tr.withSheet(r, c), true

@@ -25,7 +25,7 @@ func play(steps string) (*tracking.Tracker, *tracking.Recipient) {
 		"decline": func() { tracking.DeclineGrant(r, c) },
 		"begin":   func() { r.Begin(c) },
 		"refuse":  func() { r.Refused(c) },
-		"deliver": func() { r.Delivered(c, w.Now) },
+		"deliver": func() { r.NoteDelivered(c, w.Now) },
 		"fail":    func() { r.Fail(c, event.Dead, "http_400") },
 		"lose":    func() { r.Lost(c) },
 		"doubt":   all.Doubt,

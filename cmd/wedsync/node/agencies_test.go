@@ -87,7 +87,7 @@ func TestASharedSupplierHearsFromEachAgency(t *testing.T) {
 	}
 
 	w, _ := product.awaitRowOf("r1", tracking.Delivered)
-	if status, page := product.try("POST /c/"+w.TokenAt("supplierId=42", "kim@cakes.test")+"/unsubscribe", ""); status != http.StatusOK || !strings.Contains(page, "Rosé Weddings") {
+	if status, page := product.try("POST /c/"+w.Signer().TokenAt("supplierId=42", "kim@cakes.test")+"/unsubscribe", ""); status != http.StatusOK || !strings.Contains(page, "Rosé Weddings") {
 		t.Fatalf("unsubscribing: %d %s", status, page)
 	}
 	rose.call("PATCH /api/weddings/r1", `{"place":"Rose Barn"}`)
@@ -126,7 +126,7 @@ func TestAReplyGoesToTheAgencyThatWroteLast(t *testing.T) {
 	rose.call("PATCH /api/weddings/r1", `{"start":%q}`, rose.day(31))
 	testnode.Expect(product.Node, "the new date", func() (messaging.Row, bool) {
 		row := product.onlyRow("r1")
-		return row, row.Holds["start"] == rose.day(31)
+		return row, row.Delivered["start"] == rose.day(31)
 	})
 	product.text(rosaPhone, "That is tight")
 	product.wantWords("l1", tracking.Delivered, "Which door?(?)", "(?)")

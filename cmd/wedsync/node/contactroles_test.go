@@ -86,7 +86,7 @@ func TestAMergeKeepsASecondRole(t *testing.T) {
 			a.call("PUT /api/weddings/w2/participants/bo", `{"role":%q}`, role)
 			a.call("POST /api/weddings/w1/merge", `{"duplicate":"w2"}`)
 			a.confirmLastMail("bo", "Boathouse", "Grind beans", "Brew coffee")
-			if got := len(a.wedding().Active()); got != want {
+			if got := len(a.wedding().Participants.Active()); got != want {
 				t.Errorf("got %d participants, want %d", got, want)
 			}
 		})

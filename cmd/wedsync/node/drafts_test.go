@@ -21,14 +21,14 @@ func TestADraftIsSentWithItsNoteToThoseWhomItConcerns(t *testing.T) {
 		t.Errorf("a draft has caused %d messages", a.messagesSent()-before)
 	}
 
-	a.call("PATCH /api/weddings/w1?together=true", `{"draft":%d,"note":"Use the jetty."}`, a.wedding().DraftRevision())
+	a.call("PATCH /api/weddings/w1?together=true", `{"draft":%d,"note":"Use the jetty."}`, a.wedding().Editor().DraftRevision())
 	if asked := a.answerAll(); asked != "Florist" {
 		t.Errorf("%q are asked, want only the florist", asked)
 	}
 	a.wantTexts("the florist's mail", a.awaitMail("florist@crew.test", "09:15"), "Use the jetty.")
 	a.wantTexts("the couple's mail", a.awaitMail("noor@couple.test", "Fireworks"), "Use the jetty.")
-	if sent := a.messagesSent() - before; sent != 2 || a.wedding().ViewDraft().Unsent {
-		t.Errorf("%d messages were sent, and the draft is %+v", sent, a.wedding().ViewDraft())
+	if sent := a.messagesSent() - before; sent != 2 || a.wedding().Editor().ViewDraft().Unsent {
+		t.Errorf("%d messages were sent, and the draft is %+v", sent, a.wedding().Editor().ViewDraft())
 	}
 }
 
@@ -38,7 +38,7 @@ func TestAClientThatKnowsNoRolesKeepsThem(t *testing.T) {
 	const harp = "PUT /api/weddings/w1/schedule/harp"
 	for _, step := range []struct{ fields, want string }{{`,"roles":["Harpist"]`, "Harpist"}, {`,"note":"Outside"`, "Harpist"}, {`,"roles":[]`, ""}} {
 		a.call(harp, `{"title":"Harp","time":"13:00"%s}`, step.fields)
-		if item, _ := a.wedding().Item("harp"); strings.Join(item.Roles, " ") != step.want {
+		if item, _ := a.wedding().Schedule().Item("harp"); strings.Join(item.Roles, " ") != step.want {
 			t.Errorf("after %s, the roles are %q, want %q", step.fields, item.Roles, step.want)
 		}
 	}

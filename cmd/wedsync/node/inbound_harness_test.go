@@ -128,7 +128,7 @@ func (o *office) wedding() *wedding.Wedding {
 
 func (o *office) token(supplier string) string {
 	o.t.Helper()
-	return o.wedding().Token(facts.Owner{"supplierId": supplier}.String())
+	return o.wedding().Signer().Token(facts.Owner{"supplierId": supplier}.String())
 }
 
 func (o *office) row(id string) messaging.Row {

@@ -44,7 +44,7 @@ func TestBounceThroughASharedAccount(t *testing.T) {
 			}
 			o.received(o.sims.SMS, 1) // the next method
 			row := o.awaitRow("rosa", inState(tracking.Delivered))
-			held := o.wedding().Peek(tracking.Address{Integration: "rosa-email", To: rosaMail}).Holds
+			held := o.wedding().Recipients.Peek(tracking.Address{Integration: "rosa-email", To: rosaMail}).Delivered
 			if row.Methods[0].Unreachable != "bounced" || len(held) > 0 || len(o.events("inbox:email")) != 2 || o.sims.Email.Counts().Calls != 1 {
 				t.Errorf("row %+v, holds %v, %d events", row, held, len(o.events("inbox:email")))
 			}
@@ -60,7 +60,7 @@ func TestBounceOfOneRecipientAndOfAReminder(t *testing.T) {
 	o.awaitRow("rosa", inState(tracking.Delivered))
 	o.post(o.sims.Email, "email", vendors.MailReport("mail", o.received(o.sims.Email, 1), "Rosa@florist.test", vendors.MailBounced))
 	o.awaitRow("rosa", func(r messaging.Row) bool {
-		return r.State == tracking.Delivered && len(o.wedding().Peek(r.Methods[0].Address).Failures) > 0 && r.Methods[1].Unreachable == ""
+		return r.State == tracking.Delivered && len(o.wedding().Recipients.Peek(r.Methods[0].Address).Failures) > 0 && r.Methods[1].Unreachable == ""
 	})
 	o.sims.Email.Faults().Add(vendors.Fault{LaterTo: o.hook("email", "email"), Code: "postmark"})
 	o.must(o.System.Weddings().AskAgain(t.Context(), "w1", "rosa"))
@@ -76,9 +76,11 @@ func TestBounceOfADigest(t *testing.T) {
 	o.route("rosa", event.Target{Integration: "email", Recipients: []string{rosaMail}, Digest: &event.Digest{Window: event.Duration(time.Second)}})
 	o.move("rosa", 15)
 	o.publish("rosa", "guest_count.changed", `"guestCount":80`)
-	o.awaitRow("rosa", func(r messaging.Row) bool { return r.State == tracking.Delivered && r.Holds[facts.GuestCount] != "" })
+	o.awaitRow("rosa", func(r messaging.Row) bool {
+		return r.State == tracking.Delivered && r.Delivered[facts.GuestCount] != ""
+	})
 	o.post(o.sims.Email, "email", vendors.MailReport("ses", o.received(o.sims.Email, 1), rosaMail, vendors.MailBounced))
-	o.awaitRow("rosa", func(r messaging.Row) bool { return r.State == tracking.Unreachable && len(r.Holds) == 0 })
+	o.awaitRow("rosa", func(r messaging.Row) bool { return r.State == tracking.Unreachable && len(r.Delivered) == 0 })
 }
 
 func TestForgedBouncesMarkNobodyElse(t *testing.T) {
@@ -127,7 +129,7 @@ func TestComplaintStopsMailToOneRecipient(t *testing.T) {
 		t.Errorf("sent to %v", to)
 	}
 	o.awaitRow("rosa", func(r messaging.Row) bool {
-		return o.wedding().Peek(r.Methods[0].Address).Failures[facts.Start].Reason == "complained"
+		return o.wedding().Recipients.Peek(r.Methods[0].Address).Failures[facts.Start].Reason == "complained"
 	})
 }
 
@@ -146,7 +148,7 @@ func TestStopAndStart(t *testing.T) {
 	write("sms", "SM1", " Stop ")
 	write("own", "", "START")
 	o.move("rosa", 15)
-	o.awaitRow("rosa", func(r messaging.Row) bool { return len(o.wedding().Peek(r.Methods[0].Address).Failures) > 0 })
+	o.awaitRow("rosa", func(r messaging.Row) bool { return len(o.wedding().Recipients.Peek(r.Methods[0].Address).Failures) > 0 })
 	if row := o.wantState("rosa", tracking.Unreachable); row.Reason != "opted_out" || o.sims.SMS.Counts().Calls > 0 {
 		t.Fatalf("%d calls, row %+v", o.sims.SMS.Counts().Calls, row)
 	}
@@ -175,7 +177,7 @@ func TestLateFailureThroughASharedAccount(t *testing.T) {
 			o.sims.Lookup(vendor).Faults().Add(vendors.Fault{LaterTo: o.hook(vendor, vendor), Code: code})
 			o.move("rosa", 15)
 			o.awaitReports(vendor, 1)
-			if row := o.awaitRow("rosa", inState(tracking.Failed)); row.Reason != code || len(row.Holds) > 0 {
+			if row := o.awaitRow("rosa", inState(tracking.Failed)); row.Reason != code || len(row.Delivered) > 0 {
 				t.Errorf("%+v", row)
 			}
 		})

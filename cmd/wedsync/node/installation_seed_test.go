@@ -193,7 +193,7 @@ func (in *installation) modelOfTeam(model []byte, n int) teamModel {
 		wedding.Policy
 		Ways(*wedding.Entry) string
 	})
-	w.Obey(keeper)
+	w.SetPolicy(keeper)
 	w.Refresh(time.Now())
 	w.Ways = keeper.Ways(w.Entry())
 	entry, err1 := event.Encode(w.Entry())

@@ -61,7 +61,7 @@ func (a agency) answerAll() string {
 	a.t.Helper()
 	a.flush()
 	var names []string
-	for _, p := range a.wedding().Active() {
+	for _, p := range a.wedding().Participants.Active() {
 		if row := a.row(p.ID); row.State != tracking.StateConfirmed {
 			a.wantState(p.ID, tracking.Delivered)
 			a.answer(p.ID, answers.Answer{Via: "link"})
@@ -80,13 +80,13 @@ func (a agency) formFor(edit string) url.Values {
 	if len(path) == 1 {
 		return url.Values{name: {value}}
 	}
-	e := a.wedding().ViewDraft().Edit()
+	e := a.wedding().Editor().ViewDraft().Edit()
 	item := &e.Items[slices.IndexFunc(e.Items, func(item runsheet.DraftItem) bool { return item.ID == path[1] })]
 	*map[string]*string{"title": &item.Title, "time": &item.Time, "note": &item.Note}[path[2]] = value
 	body, err := json.Marshal(e)
 	a.must(err)
 	a.call("PUT /api/weddings/w1/draft", "%s", body)
-	return url.Values{"draft": {fmt.Sprint(a.wedding().DraftRevision())}}
+	return url.Values{"draft": {fmt.Sprint(a.wedding().Editor().DraftRevision())}}
 }
 
 func TestAWeekWithThePagesChoicesIsQuiet(t *testing.T) {
@@ -101,7 +101,7 @@ func TestAWeekWithThePagesChoicesIsQuiet(t *testing.T) {
 		form.Set("email", strings.ToLower(role)+"@crew.test")
 		form.Set("mobile", fmt.Sprint("+49171555010", i))
 		visit("/wedding/w1/add", form)
-		ids = append(ids, a.wedding().Active()[i].ID)
+		ids = append(ids, a.wedding().Participants.Active()[i].ID)
 	}
 	a.edit("PATCH"+scheduleURL, `{"items":{
 		"hair":     {"title":"Styling","time":"08:00","duration":90,"place":"Hotel","participants":[%q]},

@@ -86,8 +86,8 @@ func TestOnlyAMarkedPasteMustBeChecked(t *testing.T) {
 	edit, err := json.Marshal(d.Edit())
 	a.must(err)
 	a.call("PUT /api/weddings/w1/draft", "%s", edit)
-	a.call("PATCH /api/weddings/w1", `{"draft":%d}`, a.wedding().DraftRevision())
-	if v := a.wedding().ViewDraft(); v.Unsent || gridOf(v.Items) != "08:00 Hair 60, 17:00 Tea, 19:00 Toast" {
+	a.call("PATCH /api/weddings/w1", `{"draft":%d}`, a.wedding().Editor().DraftRevision())
+	if v := a.wedding().Editor().ViewDraft(); v.Unsent || gridOf(v.Items) != "08:00 Hair 60, 17:00 Tea, 19:00 Toast" {
 		t.Errorf("after sending, the draft is %+v", v)
 	}
 }
@@ -124,7 +124,7 @@ func TestEveryPastedLineIsARowInItsOrder(t *testing.T) {
 		for _, shift := range []int{0, 25} { // the second sheet revises the first
 			text, entries := randomSheet(seed, shift)
 			a.pasteSheet(text, true)
-			rows := slices.DeleteFunc(a.wedding().ViewDraft().Items, func(row runsheet.DraftItem) bool { return row.ID == facts.Ceremony })
+			rows := slices.DeleteFunc(a.wedding().Editor().ViewDraft().Items, func(row runsheet.DraftItem) bool { return row.ID == facts.Ceremony })
 			if !slices.EqualFunc(rows, entries, func(row runsheet.DraftItem, entry runsheet.Item) bool {
 				return strings.HasPrefix(row.Title, entry.Title) && row.Time == entry.Time && (row.Time != "" || row.Check != "")
 			}) {

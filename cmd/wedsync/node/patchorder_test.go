@@ -17,7 +17,7 @@ func TestAPatchWinsOverAnEventThatIsNotRoutedYet(t *testing.T) {
 			t.Fatalf("patching: %d %s", status, text)
 		}
 		a.flush()
-		if got := a.wedding().Start().Text; got != start {
+		if got := a.wedding().Facts.Start().Text; got != start {
 			t.Fatalf("the wedding starts at %s, although the last change was to %s", got, start)
 		}
 	}
@@ -37,7 +37,7 @@ func TestARestatedItemWinsOverAListThatIsNotRoutedYet(t *testing.T) {
 			t.Fatalf("patching: %d %s", status, text)
 		}
 		a.flush()
-		if item, _ := a.wedding().Item("cake"); item.Time != "20:00" {
+		if item, _ := a.wedding().Schedule().Item("cake"); item.Time != "20:00" {
 			t.Fatalf("the cake is at %q, although the last change was to 20:00", item.Time)
 		}
 	}

@@ -105,7 +105,7 @@ func TestAReportOfFailureMayPrecedeTheResponse(t *testing.T) {
 					t.Errorf("the vendor got %d messages, want %d", got, c.messages)
 				}
 				o.wantState("rosa", c.state)
-				if o.wedding().Calling() || len(o.wedding().Recipients[0].Pending) > 0 {
+				if o.wedding().Recipients.Calling() || len(o.wedding().Recipients[0].Pending) > 0 {
 					t.Errorf("a delivery is still pending: %+v", o.wedding().Recipients[0])
 				}
 			})

@@ -178,7 +178,7 @@ const stepDelivered = "delivered"
 func (r *trial) awaitIntroduction() {
 	testkit.Eventually(r.t, "the introduction", func() (error, bool) {
 		w, err := r.nodes[0].System.Weddings().Get(r.t.Context(), "w"+r.number)
-		return err, err == nil && slices.ContainsFunc(w.Recipients, func(to *tracking.Recipient) bool { return len(to.Holds) > 0 })
+		return err, err == nil && slices.ContainsFunc(w.Recipients, func(to *tracking.Recipient) bool { return len(to.Delivered) > 0 })
 	})
 }
 
@@ -308,7 +308,7 @@ func (r *trial) weddings() (all []string) {
 }
 
 func (r *trial) team(w *wedding.Wedding) (all []string) {
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		words := []string{w.ID, "has", p.Name}
 		for _, m := range r.nodes[0].System.Weddings().Directory().Methods(w, p) {
 			words = append(words, m.Contact)

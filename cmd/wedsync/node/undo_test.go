@@ -82,10 +82,10 @@ func TestUndoOfAHistoryThatAnEarlierReleaseHasCut(t *testing.T) {
 		c.Fact, c.Value = fmt.Sprint("item:a", i), "Shuttle, 09:10"
 		w.History = append(w.History, c)
 	}
-	if changes, err := w.Undo(5); err == nil {
+	if changes, err := w.Editor().Undo(5); err == nil {
 		t.Errorf("the oldest version may have had more items, but %d are undone", len(changes))
 	}
-	if changes, err := w.Undo(6); len(changes) != 4 {
+	if changes, err := w.Editor().Undo(6); len(changes) != 4 {
 		t.Errorf("%d items of the newest version are undone, want 4: %v", len(changes), err)
 	}
 }

@@ -215,7 +215,7 @@ func TestAYesFromAMistypedAddressDoesNotCount(t *testing.T) {
 	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuve@cakes.test"}`)
 	a.awaitRow("17", inState(tracking.Delivered))
-	stranger := a.wedding().TokenAt("supplierId=17", "tuve@cakes.test")
+	stranger := a.wedding().Signer().TokenAt("supplierId=17", "tuve@cakes.test")
 	a.answer("17", answers.Answer{Via: "link"})
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
 	a.wantMail(2, "tuva@cakes.test", "method=REQUEST")
@@ -231,7 +231,7 @@ func TestAPostponedWeddingIsListedUnderTheDateThatPeopleExpect(t *testing.T) {
 	a.call("PUT /api/weddings/w1/participants/17", `{}`)
 	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(55))
 	a.answer("17", answers.Answer{Via: answers.ViaPhone})
-	a.awaitRow("archive", func(r messaging.Row) bool { return r.Holds[facts.Start] == a.day(55) })
+	a.awaitRow("archive", func(r messaging.Row) bool { return r.Delivered[facts.Start] == a.day(55) })
 	a.call("PATCH /api/weddings/w1", `{"status":"postponed"}`)
 	if _, text := a.try("GET /api/preflight?days=60", ""); !strings.Contains(text, `"movedFrom":"`+a.day(55)) {
 		t.Errorf("got %s", text)

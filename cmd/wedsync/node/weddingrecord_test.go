@@ -57,7 +57,7 @@ func TestNumberedWeddingsNeverMix(t *testing.T) {
 				t.Fatalf("seed %d: %s after %v: %v", seed, name, events, err)
 			}
 			v, suppliers := w.View(nil), []string{}
-			for _, p := range w.Active() {
+			for _, p := range w.Participants.Active() {
 				suppliers = append(suppliers, p.ID)
 			}
 			got := fmt.Sprintf("%s %v %s %s %s %s %v", v.WeddingID, v.CoupleIDs, v.Couple, v.Place, v.Facts["guestCount"].Value, v.Facts["capacity"].Value, suppliers)

@@ -56,7 +56,7 @@ func TestAPostponementMarksNoHours(t *testing.T) {
 
 	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(90))
 	a.wantMail(3, ". New date: ", ". Your call time: 14:00", "17:30  Play for the guests", "!(changed)", "!(was", "!More changes")
-	changes := a.wedding().Question("supplierId=1", monday).Changes
+	changes := a.wedding().Book().Question("supplierId=1", monday).Changes
 	if !slices.ContainsFunc(changes, func(c event.FactChange) bool { return c.Fact == facts.Start }) {
 		t.Errorf("the call sheet's changes lack the date: %+v", changes)
 	}

@@ -34,7 +34,7 @@ func (o *office) tell(channel, id string, days int) {
 	o.must(err)
 	testnode.Expect(o.Node, "the start of "+id, func() (messaging.Row, bool) {
 		row := o.onlyRow(id)
-		return row, row.Holds[facts.Start] == start
+		return row, row.Delivered[facts.Start] == start
 	})
 }
 
@@ -84,7 +84,7 @@ func TestRepliesFindTheirWeddings(t *testing.T) {
 	o.post(o.sims.SMS, "own", vendors.Webhook{Type: "message", Data: map[string]any{"From": rosaPhone, "Body": "Through another supplier's account"}})
 	w3, err := o.System.Weddings().Get(t.Context(), "w3")
 	o.must(err)
-	o.text(rosaPhone, "Disliked “At 15:00 https://sync.test/c/"+w3.Token("supplierId=rosa")+"”")
+	o.text(rosaPhone, "Disliked “At 15:00 https://sync.test/c/"+w3.Signer().Token("supplierId=rosa")+"”")
 	o.wantWords("w2", tracking.Delivered, "Oui(?)")
 	o.wantWords("w3", tracking.Delivered, "Oui(?)", "Disliked “…”")
 

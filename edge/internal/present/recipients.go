@@ -29,8 +29,8 @@ type removalLister interface {
 func RecipientsOf(all RowLister, w *wedding.Wedding) Recipients {
 	out := Recipients{Version: w.Version, Items: []messaging.Row{}, Unreviewed: w.Recovery.Gap}
 	for _, row := range all.Rows(w) {
-		if p := w.ParticipantByID(row.Participant); p != nil && row.Kind == tracking.KindParticipant {
-			row.CallTimes = w.CallTimes(p)
+		if p := w.Participants.ParticipantByID(row.Participant); p != nil && row.Kind == tracking.KindParticipant {
+			row.CallTimes = w.Snapshot().CallTimes(p)
 		}
 		out.Items = append(out.Items, row)
 	}

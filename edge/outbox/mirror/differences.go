@@ -163,7 +163,7 @@ func (s *subject) counts(key rowKey, name, cause string) bool {
 		return !isDate || !ignoresDate(s.wedding, s.rows[key])
 	case name == facts.End:
 		return false
-	case isDate && (s.wedding.Start().IsZero() || ignoresDate(s.wedding, s.rows[weddingRow])):
+	case isDate && (s.wedding.Facts.Start().IsZero() || ignoresDate(s.wedding, s.rows[weddingRow])):
 		return cause == causeInvalid
 	case hasDefault && s.rows[key].text(name) == "":
 		return cause == causeInvalid

@@ -74,7 +74,7 @@ func (s *subject) isErasedSupplier(erased privacy.Tombstones, key rowKey, row Fi
 		return erased.Mention(s.wedding.Agency, encode(addresses))
 	}
 	owner := facts.Owner{facts.SupplierVar: key.id}
-	if p := s.wedding.ParticipantByID(key.id); p != nil {
+	if p := s.wedding.Participants.ParticipantByID(key.id); p != nil {
 		owner = p.Owner
 	}
 	return erased.HasPerson(s.wedding.Agency, owner.String())

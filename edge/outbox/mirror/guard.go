@@ -105,7 +105,7 @@ func (p *plan) review(ctx context.Context, writes Writes, trial *mirror, steps [
 	if writes.Guard == nil || len(v.all) == 0 {
 		return v, nil
 	}
-	v.waiting, err = writes.Guard.Review(ctx, reported, unreported, p.wedding.Over(p.env.Now()))
+	v.waiting, err = writes.Guard.Review(ctx, reported, unreported, p.wedding.Snapshot().Over(p.env.Now()))
 	if v.all.removes(p.root()) && !v.waiting.removes(p.root()) {
 		v.waiting = nil // nothing is left to protect
 	}

@@ -19,7 +19,7 @@ const (
 
 // givenItems returns the argument of [Validator.ItemChanges] for some writes. moved is w with its new start and time zone.
 func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[string]Fields {
-	if moved.Start().IsZero() || m.dateWaits {
+	if moved.Facts.Start().IsZero() || m.dateWaits {
 		moved = moved.Moved(m.calendar)
 	}
 	items := map[string]Fields{}
@@ -29,7 +29,7 @@ func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[
 			items[n.id] = nil
 			continue
 		}
-		_, exists := w.Item(n.id)
+		_, exists := w.Schedule().Item(n.id)
 		fields := n.given(!exists)
 		if n.replaced {
 			fields.clearOthers("title", "time", "day", "after", "offset", "duration", "place", "note", participantsField, "roles", "info")
@@ -92,8 +92,8 @@ func (m *mirror) refuseItemField(w *wedding.Wedding, items []*netChange, err err
 func (m *mirror) bookedOnly(w *wedding.Wedding, id string, given Fields) Fields {
 	var booked []string
 	_ = json.Unmarshal(given[participantsField], &booked) // an unreadable list names nobody
-	booked = slices.DeleteFunc(booked, func(participant string) bool { return w.ParticipantByID(participant) == nil })
-	item, exists := w.Item(id)
+	booked = slices.DeleteFunc(booked, func(participant string) bool { return w.Participants.ParticipantByID(participant) == nil })
+	item, exists := w.Schedule().Item(id)
 	gains := slices.ContainsFunc(booked, func(participant string) bool { return !slices.Contains(item.Participants, participant) })
 	if exists && m.unassigned[id] && !gains { // the planner may have assigned it meanwhile
 		return nil

@@ -67,10 +67,10 @@ func (m *mirror) writeParticipants(ctx context.Context, w *wedding.Wedding) (arr
 		}
 	}
 	for _, n := range all {
-		if !n.removed || w.ParticipantByID(n.id) == nil {
+		if !n.removed || w.Participants.ParticipantByID(n.id) == nil {
 			continue
 		}
-		err := m.RemoveParticipant(ctx, m.Wedding, n.id, m.leavesQuietly(w, w.ParticipantByID(n.id)))
+		err := m.RemoveParticipant(ctx, m.Wedding, n.id, m.leavesQuietly(w, w.Participants.ParticipantByID(n.id)))
 		if err := m.refuseIfInvalid(n.rows, unless(problem.ParticipantUnknown, err)); err != nil {
 			return arrived, err
 		}
@@ -80,7 +80,7 @@ func (m *mirror) writeParticipants(ctx context.Context, w *wedding.Wedding) (arr
 
 func (m *mirror) storeParticipant(ctx context.Context, w *wedding.Wedding, n *netChange, arrived *arrivals) error {
 	var p resource.Participant
-	old, notify := w.ParticipantByID(n.id), true
+	old, notify := w.Participants.ParticipantByID(n.id), true
 	if old != nil && !n.replaced {
 		p.Role, p.Name, p.Phone, p.Owner = old.OwnRole(), old.Name, old.Phone, old.Owner
 		if m.Interrupted != nil { // that attempt may have left it false
@@ -104,7 +104,7 @@ func (m *mirror) storeParticipant(ctx context.Context, w *wedding.Wedding, n *ne
 	if len(owner) == 0 {
 		owner = facts.Owner{facts.SupplierVar: n.id}
 	}
-	present := w.ParticipantOf(owner)
+	present := w.Participants.ParticipantOf(owner)
 	kept := present != nil && present.Notify != nil && *present.Notify
 	if err := m.PutParticipant(ctx, m.Wedding, n.id, p, notify && kept); err != nil {
 		return err
@@ -124,7 +124,7 @@ func (m *mirror) dismissQuietly(ctx context.Context, match func(*wedding.Wedding
 	} else if err != nil {
 		return err
 	}
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if !match(w, p) {
 			continue
 		}

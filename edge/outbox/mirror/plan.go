@@ -241,7 +241,7 @@ func (p *plan) deriveRow(key rowKey, moves bool) {
 // completeItem adds the fields that an item needs although their columns are unchanged.
 func (p *plan) completeItem(key rowKey, changed Fields, moves bool) {
 	row, last, state := p.rows[key], p.lastRead(key), p.state(key)
-	item, exists := p.wedding.Item(key.id)
+	item, exists := p.wedding.Schedule().Item(key.id)
 	if !exists {
 		return
 	}

@@ -18,14 +18,14 @@ func (m *mirror) predecessors(ctx context.Context, newcomers []string) (supplier
 		return nil, err
 	}
 	var arriving []string
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if slices.Contains(newcomers, p.ID) {
 			arriving = append(arriving, addressesOf(m.Contacts.Of(contacts.Editor{}, p.Owner))...)
 		}
 	}
 	isArriving := func(address string) bool { return slices.Contains(arriving, address) }
 	for _, p := range w.Participants {
-		hasLeft := w.ParticipantOf(p.Owner) == nil
+		hasLeft := w.Participants.ParticipantOf(p.Owner) == nil
 		if hasLeft && slices.ContainsFunc(addressesOf(m.Contacts.Of(contacts.Editor{}, p.Owner)), isArriving) {
 			suppliers = append(suppliers, p.Owner[facts.SupplierVar])
 		}

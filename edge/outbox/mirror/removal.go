@@ -125,11 +125,11 @@ func (s *subject) loses(r OutboxRemoval) bool {
 	case r.Action == actionRemove:
 		return true
 	case r.Action == actionCancel:
-		return s.wedding.Status() != facts.Cancelled
+		return s.wedding.Facts.Status() != facts.Cancelled
 	case r.Action == actionPostpone:
-		return s.wedding.Status() != facts.Cancelled && !s.wedding.Start().IsZero()
+		return s.wedding.Facts.Status() != facts.Cancelled && !s.wedding.Facts.Start().IsZero()
 	case r.Kind == kindItem:
-		item, _ := s.wedding.Item(r.ID)
+		item, _ := s.wedding.Schedule().Item(r.ID)
 		return len(item.Participants) > 0
 	case r.Field == "email", r.Field == "mobile":
 		return slices.ContainsFunc(s.contact(r.ID).Addresses, func(a contacts.ContactAddress) bool {

@@ -41,7 +41,7 @@ func (s *subject) withNewcomers(m *mirror) *wedding.Wedding {
 	w := *s.wedding
 	w.Participants = slices.Clone(w.Participants)
 	for _, n := range m.combine(setParticipant, removeParticipant) {
-		if !n.removed && w.ParticipantByID(n.id) == nil {
+		if !n.removed && w.Participants.ParticipantByID(n.id) == nil {
 			newcomer := &team.Participant{ID: n.id, Role: n.given(true).text("role"), Owner: facts.Owner{facts.SupplierVar: n.id}}
 			w.Participants = append(w.Participants, newcomer)
 		}

@@ -92,7 +92,7 @@ func (s *subject) contradicts(w *wedding.Wedding, marks *mirror) bool {
 		return false
 	}
 	start, invalid := event.ReadMoment(row.text(facts.Start))
-	return invalid == nil && !start.IsZero() && !w.Start().IsZero() && start.Sub(w.Start().Time).Abs() > 24*time.Hour
+	return invalid == nil && !start.IsZero() && !w.Facts.Start().IsZero() && start.Sub(w.Facts.Start().Time).Abs() > 24*time.Hour
 }
 
 // refresh reads wedsync's version.
@@ -111,7 +111,7 @@ func (s *subject) refresh(ctx context.Context) error {
 		return err
 	}
 	s.wedding, s.held[weddingRow] = w, true
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		s.held[rowKey{kindParticipant, p.ID}] = true
 	}
 	for _, item := range w.RunSheet(nil).Items {
@@ -166,7 +166,7 @@ func (s *subject) current(key rowKey) Fields {
 			fields[name] = f.Value
 		}
 		status := view.Status
-		if w.Start().IsZero() && status != facts.Cancelled && s.rows[key].text(facts.Status) == facts.Postponed {
+		if w.Facts.Start().IsZero() && status != facts.Cancelled && s.rows[key].text(facts.Status) == facts.Postponed {
 			status = facts.Postponed
 		}
 		copyFrom(map[string]any{
@@ -180,7 +180,7 @@ func (s *subject) current(key rowKey) Fields {
 			}
 		}
 	case kindParticipant:
-		p := w.ParticipantByID(key.id)
+		p := w.Participants.ParticipantByID(key.id)
 		c := s.env.Contacts.Of(contacts.Editor{}, p.Owner)
 		copyFrom(p)
 		copyFrom(map[string]any{"role": p.OwnRole(), "prefers": c.Prefers, "email": addressesOf(c), "mobile": addressesOf(c)})

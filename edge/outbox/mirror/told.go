@@ -14,7 +14,7 @@ import (
 // facts that they lack; this file covers their removal and their return.
 
 func personAt(w *wedding.Wedding, r *tracking.Recipient) string {
-	if p := w.ParticipantOf(r.Owner); p != nil {
+	if p := w.Participants.ParticipantOf(r.Owner); p != nil {
 		return p.PersonKey()
 	}
 	return r.Owner.String()
@@ -41,7 +41,7 @@ func (m *mirror) leavesQuietly(w *wedding.Wedding, p *team.Participant) bool {
 // noteTold remembers who will have had a message about a wedding once it is deleted.
 func (p *plan) noteTold(quiet bool) {
 	for _, r := range p.wedding.Recipients {
-		getsFarewell := r.Personal && !quiet && p.wedding.ParticipantOf(r.Owner) != nil
+		getsFarewell := r.Personal && !quiet && p.wedding.Participants.ParticipantOf(r.Owner) != nil
 		if hasMessage(r) || getsFarewell {
 			p.next.Told[p.sum(personAt(p.wedding, r))] = true
 		}
@@ -58,7 +58,7 @@ func (m *mirror) welcome(ctx context.Context, notify map[string]bool) error {
 		return err
 	}
 	untold := maps.Clone(notify)
-	for _, p := range w.Active() {
+	for _, p := range w.Participants.Active() {
 		if wasTold(w, p) || m.toldBefore != nil && m.toldBefore(p.PersonKey()) {
 			delete(untold, p.ID)
 		}

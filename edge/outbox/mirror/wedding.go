@@ -220,7 +220,7 @@ func (m *mirror) patch(ctx context.Context, change *netChange, items []*netChang
 		}
 		now := m.Now()
 		e.Together, e.OneOfMany, e.Joining = true, m.OneOfMany, joining
-		e.Silent = m.Quiet || w.Over(now) && moved.Over(now)
+		e.Silent = m.Quiet || w.Snapshot().Over(now) && moved.Snapshot().Over(now)
 		return nil
 	})
 }
@@ -236,7 +236,7 @@ func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (facts.Changes, e
 	if n == nil {
 		return changes, nil
 	}
-	undescribed := w.Facts[facts.Couple] == nil && w.Start().IsZero()
+	undescribed := w.Facts[facts.Couple] == nil && w.Facts.Start().IsZero()
 	for name, value := range n.given(undescribed) {
 		stated := w.Facts[name] != nil
 		repeats := stated && n.fields[name] == nil
@@ -262,5 +262,5 @@ func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (facts.Changes, e
 // ignoresDate reports whether the status among the product's facts keeps their start and end from counting. A date would end that status.
 func ignoresDate(w *wedding.Wedding, fields Fields) bool {
 	status := fields.text(facts.Status)
-	return status == facts.Postponed || status == facts.Cancelled && w.Status() == facts.Cancelled
+	return status == facts.Postponed || status == facts.Cancelled && w.Facts.Status() == facts.Cancelled
 }

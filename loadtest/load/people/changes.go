@@ -39,7 +39,7 @@ func (s *story) book(start time.Time) {
 			ceremony.Participants = append(ceremony.Participants, p.id())
 		}
 	}
-	changes := must(s.w.EditItems(items, nil))
+	changes := must(s.w.Schedule().EditItems(items, nil))
 	s.start, changes[facts.Start] = start, must(json.Marshal(start))
 	s.publish(changes)
 }
@@ -56,12 +56,12 @@ func (s *story) moveItem(p *supplier) {
 	} else {
 		p.item.Offset = map[int]int{-60: -90, -90: -60}[p.item.Offset]
 	}
-	s.publish(must(s.w.EditItems(map[string]*runsheet.Item{p.id(): &p.item}, nil)))
+	s.publish(must(s.w.Schedule().EditItems(map[string]*runsheet.Item{p.id(): &p.item}, nil)))
 }
 
 // publish applies changes, and mails them to the suppliers whom the wedding considers affected.
 func (s *story) publish(changes facts.Changes) {
-	for _, a := range must(s.w.Announce(changes)) {
+	for _, a := range must(s.w.Editor().Announce(changes)) {
 		s.seq++
 		st := &facts.Statement{IDs: []string{s.w.ID}, Source: "api"}
 		intent := &event.Intent{Wedding: s.w.ID, Repeats: a.Repeats, Items: a.Items, Derived: a.Derived}
@@ -77,7 +77,7 @@ func (s *story) publish(changes facts.Changes) {
 func (s *story) route(p *supplier, st *facts.Statement) {
 	if now := s.timesOf(p); now != p.current {
 		p.current, p.changed, p.told = now, s.now, times{}
-		if s.w.Decline(p.owner.String()) == event.DeclinedThisDate {
+		if s.w.Book().Decline(p.owner.String()) == event.DeclinedThisDate {
 			p.told = now // the planner still sees the decline
 		}
 	}

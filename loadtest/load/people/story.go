@@ -161,7 +161,7 @@ func (s *story) countEve() {
 
 // send delivers a message a second later. A mail that bounces makes its address unreachable.
 func (s *story) send(p *supplier, to tracking.Address, c event.Content) {
-	r, told := s.w.Recipient(to), s.timesOf(p)
+	r, told := s.w.Recipients.Ensure(to), s.timesOf(p)
 	r.Owner, r.Personal = p.owner, true
 	r.Expect(c)
 	s.at(s.now.Add(time.Second), func() {
@@ -173,7 +173,7 @@ func (s *story) send(p *supplier, to tracking.Address, c event.Content) {
 			report.Step, report.Outcome, report.Reason = messaging.StepFailed, event.Dead, "bounced"
 			mail.Unreachable = report.Reason
 			s.w.Report(&report, s.now)
-			s.w.Undelivered(p.owner.String(), to)
+			s.w.Reminder().Undelivered(p.owner.String(), to)
 			s.wake()
 			return
 		}
@@ -193,18 +193,18 @@ func (s *story) read(p *supplier, told times, sent time.Time) {
 		}
 		return
 	}
-	if p.knows = s.timesOf(p); p.answered == s.timesOf(p) && s.w.Question(p.owner.String(), s.now).Answer != nil {
+	if p.knows = s.timesOf(p); p.answered == s.timesOf(p) && s.w.Book().Question(p.owner.String(), s.now).Answer != nil {
 		return
 	}
 	answer := answers.Answer{Declined: p.rng.Float64() < declineShare, Withdraws: true, Via: "link", At: s.now}
-	if s.w.Answer(p.owner.String(), s.w.Version, answer) == nil {
+	if s.w.Book().Answer(p.owner.String(), s.w.Version, answer) == nil {
 		p.answered = s.timesOf(p)
 	}
 }
 
 // wake takes the steps that are due, sends the notices and sets the timer.
 func (s *story) wake() {
-	due := s.w.Remind(s, s.policy, s.now)
+	due := s.w.Reminder().Remind(s.w.Bind(s), s.policy, s.now)
 	if !due.IsZero() && !due.Equal(s.due) {
 		s.at(due, func() {
 			if s.due.Equal(due) {
@@ -217,13 +217,13 @@ func (s *story) wake() {
 		switch p := s.supplier(n.Person); n.Kind {
 		case messaging.NoticeReminder:
 			s.result.Reminders++
-			s.send(p, n.To, s.w.Message(n, s.now).Content)
+			s.send(p, n.To, s.w.Messenger().Message(n, s.now).Content)
 		case messaging.NoticeCall:
 			s.result.Calls++
 			p.told = s.timesOf(p)
 		}
 	}
-	s.w.Sent(s.w.Notified)
+	s.w.Queue().Sent(s.w.Notified)
 }
 
 func (s *story) supplier(key string) *supplier {

@@ -120,7 +120,7 @@ func (l *ledger) agree(s *supplier) {
 	if l.answer(s, l.w.Version, answers.Answer{Via: "link", At: at}, nil) != nil {
 		return
 	}
-	if s.did(deed{kind: yes, at: at, arrived: at, about: l.truthOf(s), version: l.w.Version}); l.w.Withdrawn(s.owner) {
+	if s.did(deed{kind: yes, at: at, arrived: at, about: l.truthOf(s), version: l.w.Version}); l.w.Snapshot().Withdrawn(s.owner) {
 		l.acknowledged[s] = len(s.deeds)
 	}
 }
@@ -165,7 +165,7 @@ func (l *ledger) check() {
 		switch {
 		case out && len(cancellations) == 0, !out && l.isSurelyOut(s):
 			l.fail("rule 5: %s has the state %s after %v", s.name, row.State, l.said[s])
-		case out && l.w.CallTimes(l.w.ParticipantByID(s.name)) != nil:
+		case out && l.w.Snapshot().CallTimes(l.w.Participants.ParticipantByID(s.name)) != nil:
 			l.fail("rule 5: %s is not coming, but has a call time", s.name)
 		case surprise && out && everyone:
 			l.fail("rule 5: everyone is confirmed, although %s has dropped out", s.name)
@@ -182,10 +182,10 @@ func (l *ledger) check() {
 // isInDoubt reports whether the planner is asked to look at one of a supplier's bookings.
 func (l *ledger) isInDoubt(s *supplier) bool {
 	hers := func(c facts.Conflict) bool { return facts.IsBooking(c.Fact) && c.Participant == s.name }
-	return slices.ContainsFunc(l.w.Conflicts(), hers) && l.w.Attention(l.model, l.now) != nil && l.w.Entry().Attention
+	return slices.ContainsFunc(l.w.Conflicts(), hers) && l.w.Checker().Attention(l.w.Bind(l.model), l.now) != nil && l.w.Entry().Attention
 }
 
 func (l *ledger) needsPlanner(s *supplier) bool {
-	r := l.w.Attention(l.model, l.now)
+	r := l.w.Checker().Attention(l.w.Bind(l.model), l.now)
 	return r != nil && l.w.Entry().Attention && finds(r, s.name, readiness.FindingDeclined)
 }

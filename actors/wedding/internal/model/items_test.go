@@ -229,7 +229,7 @@ func (m *model) edit(id string, it *item) {
 			edit.Time, edit.After, edit.Offset = clock(it.fixed), "", 0
 		}
 	}
-	changes := must(m.w.EditItems(map[string]*runsheet.Item{id: edit}, nil))
+	changes := must(m.w.Schedule().EditItems(map[string]*runsheet.Item{id: edit}, nil))
 	if len(changes) == 0 {
 		return
 	}
@@ -320,7 +320,7 @@ func (m *model) publishList() {
 	}
 	m.relist()
 	list := must(json.Marshal(entries))
-	if m.chance(60) && string(list) != m.w.List() {
+	if m.chance(60) && string(list) != m.w.Snapshot().List() {
 		m.patch(facts.Changes{facts.Schedule: list})
 		return
 	}
@@ -344,7 +344,7 @@ func (m *model) runLate() {
 			late[id] = minutes
 		}
 	}
-	changes := must(m.w.RunLate(runsheet.Delay{Minutes: minutes, From: ceremony}, m.now))
+	changes := must(m.w.Schedule().RunLate(runsheet.Delay{Minutes: minutes, From: ceremony}, m.now))
 	if len(changes) == 0 {
 		return
 	}

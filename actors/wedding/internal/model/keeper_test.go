@@ -37,15 +37,15 @@ func (m *model) Describe(a tracking.Address) (tracking.Method, bool) {
 
 // command runs a command that is stored before it returns. If replans is set, it may change who is asked what.
 func (m *model) command(replans bool, run func()) {
-	version, participants := m.w.Version, len(m.w.Active())
-	if run(); replans || m.w.Version != version || len(m.w.Active()) != participants {
+	version, participants := m.w.Version, len(m.w.Participants.Active())
+	if run(); replans || m.w.Version != version || len(m.w.Participants.Active()) != participants {
 		m.replan()
 	}
 	m.saved = nil
 }
 
 func (m *model) replan() {
-	if (m.reminders.Enabled || m.w.KeepsUpToDate()) && len(m.w.Participants) > 0 {
+	if (m.reminders.Enabled || m.w.Filter().KeepsUpToDate()) && len(m.w.Participants) > 0 {
 		m.wakeBy(time.Unix(1, 0))
 	}
 }
@@ -63,9 +63,9 @@ func (m *model) merge(statements ...*facts.Statement) {
 
 // wake takes the steps that are due, after the notices up to a number have been sent.
 func (m *model) wake(sent uint64) {
-	m.w.Sent(sent)
+	m.w.Queue().Sent(sent)
 	again := m.w.BringUpToDate(m, m.now)
-	m.w.Due, m.saved = m.w.Remind(m, m.reminders, m.now), nil
+	m.w.Due, m.saved = m.w.Reminder().Remind(m.w.Bind(m), m.reminders, m.now), nil
 	m.wakeBy(again)
 	m.wakeBy(m.w.Alert(m.now))
 }
@@ -76,7 +76,7 @@ func (m *model) reconsider() {
 		for _, row := range m.w.Rows(m) {
 			for _, method := range row.Methods {
 				if method.Unreachable != "" && row.Answer == nil && m.reminders.Enabled {
-					m.w.Undelivered(row.Person, method.Address)
+					m.w.Reminder().Undelivered(row.Person, method.Address)
 				}
 			}
 		}
@@ -89,8 +89,8 @@ func (m *model) report(msg *message, step messaging.Step, outcome event.Outcome)
 		return false
 	}
 	to := msg.to.Address
-	if to.To == "" && m.w.Peek(to).Personal {
-		m.w.Reached(msg.to.Method)
+	if to.To == "" && m.w.Recipients.Peek(to).Personal {
+		m.w.Recipients.Reached(msg.to.Method)
 	}
 	effect := m.w.Report(&messaging.Report{
 		Step: step, To: []tracking.Address{to}, Content: msg.content, Outcome: outcome, Reason: string(outcome), Turn: msg.turn, Said: msg.said,
@@ -98,11 +98,11 @@ func (m *model) report(msg *message, step messaging.Step, outcome event.Outcome)
 	if step == messaging.StepBegin && !effect.Superseded && msg.turn != nil {
 		m.read(msg, effect.Letter)
 	}
-	switch r := m.w.Peek(to); {
+	switch r := m.w.Recipients.Peek(to); {
 	case r.Personal && m.reminders.Enabled && outcome == event.Dead:
-		m.w.Undelivered(m.w.PersonKey(r), to)
+		m.w.Reminder().Undelivered(m.w.Tracker().PersonKey(r), to)
 		m.replan()
-	case (effect.Superseded || effect.Store && step != messaging.StepBegin) && len(r.Pending) == 0 && m.w.Lags(r):
+	case (effect.Superseded || effect.Store && step != messaging.StepBegin) && len(r.Pending) == 0 && m.w.Messenger().Lags(r):
 		m.wakeBy(time.Unix(1, 0))
 	}
 	if effect.Store {
@@ -121,9 +121,9 @@ func (m *model) answer(s *supplier, version uint64, a answers.Answer, at *inbox)
 			err = facts.ErrChanged
 			return
 		}
-		err = m.w.Answer(s.key, version, a)
-		if at != nil && (errors.Is(err, facts.ErrChanged) || m.w.Decline(s.key) == event.DeclinedOtherDate) {
-			m.w.AskAt(s.key, at.Address, m.now)
+		err = m.w.Book().Answer(s.key, version, a)
+		if at != nil && (errors.Is(err, facts.ErrChanged) || m.w.Book().Decline(s.key) == event.DeclinedOtherDate) {
+			m.w.Reminder().AskAt(s.key, at.Address, m.now)
 		}
 	})
 	return err
@@ -142,8 +142,8 @@ func (m *model) crash() {
 	m.snapshot()
 	m.w = new(wedding.Wedding)
 	check(event.Decode(m.saved, m.w))
-	m.w.Obey(m)
-	m.w.Doubt()
+	m.w.SetPolicy(m)
+	m.w.Recipients.Doubt()
 	for _, msg := range m.queue {
 		msg.begun, msg.to.troubled = false, true
 	}

@@ -177,7 +177,7 @@ func (m *model) send(n messaging.Notice) {
 	if n.Kind != messaging.NoticeReminder && n.Kind != messaging.NoticeUpdate || m.enqueued[id+" to "+to.Name] {
 		return
 	}
-	switch u := m.w.Message(n, m.now); {
+	switch u := m.w.Messenger().Message(n, m.now); {
 	case len(u.Roles) == 0, !to.personal() && !to.passes(u.Type):
 		m.report(&message{id: id, to: to, content: u.Content}, messaging.StepFailed, event.Skipped)
 	case n.Kind == messaging.NoticeReminder:

@@ -173,7 +173,7 @@ func newModel(seed uint64, trace *strings.Builder) *model {
 		rand: rand.New(rand.NewPCG(seed, 1)), trace: trace, now: time.Date(2027, 2, 1, 9, 0, 0, 0, time.UTC),
 		w: &wedding.Wedding{V: 1, ID: "7"}, inboxes: map[tracking.Address]*inbox{}, enqueued: map[string]bool{},
 	}
-	m.w.Obey(m)
+	m.w.SetPolicy(m)
 	m.planning, m.items = pick(m, 0, 15, 30, 45), map[string]*item{}
 	m.favorites = []int{m.rand.IntN(100), m.rand.IntN(100), m.rand.IntN(100), pick(m, 0, 99)}
 	m.reminders = messaging.Reminders{Enabled: m.chance(30)}.WithDefaults()

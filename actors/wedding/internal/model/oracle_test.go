@@ -348,7 +348,7 @@ func rowOf(rows []messaging.Row, id string) *messaging.Row {
 }
 
 func (m *model) readiness() *readiness.Readiness {
-	return cmp.Or(m.w.Readiness(m, func(string) string { return "" }), new(readiness.Readiness))
+	return cmp.Or(m.w.Checker().Readiness(m.w.Bind(m), func(string) string { return "" }), new(readiness.Readiness))
 }
 
 func finds(r *readiness.Readiness, row string, kinds ...string) bool {
@@ -389,7 +389,7 @@ func (m *model) checkNotes(s *supplier, rows []messaging.Row) {
 	if s.unread(false) == 0 {
 		return
 	}
-	row, missing, omitted := rowOf(m.w.RemarkRows(rows), s.name), 0, 0
+	row, missing, omitted := rowOf(m.w.Table().RemarkRows(rows), s.name), 0, 0
 	for _, n := range s.notes {
 		if !n.read && !slices.ContainsFunc(row.Remarks, func(r answers.Remark) bool { return r.Text == n.text && r.Read.IsZero() }) {
 			missing++

@@ -174,7 +174,7 @@ func (m *model) change(s *supplier) {
 func (m *model) patch(changes facts.Changes) {
 	m.log("the planner patches %s", changes)
 	var statements []*facts.Statement
-	for _, a := range must(m.w.Announce(changes)) {
+	for _, a := range must(m.w.Editor().Announce(changes)) {
 		ev := event.Event{Type: a.Type, Payload: a.Payload, Undated: a.Undated, Intent: &event.Intent{Wedding: "7", Repeats: a.Repeats, Items: a.Items, Derived: a.Derived}}
 		statements = append(statements, m.publish(ev, nil))
 		for _, s := range m.suppliers {
@@ -209,9 +209,9 @@ func (m *model) leave(s *supplier) {
 		in.farewell = m.kept(s) && m.truth[status] == "" && in.Unreachable == "" && in.informed()
 	}
 	m.command(false, func() {
-		roster := m.w.Roster()
+		roster := m.w.Participants.Roster()
 		m.w.RemoveParticipant(s.name, m.now)
-		m.w.TellRemoved(m, roster, nil, m.now)
+		m.w.Messenger().TellRemoved(m.w.Bind(m), roster, nil, m.now)
 	})
 }
 
@@ -238,13 +238,13 @@ func (m *model) changeAddress(s *supplier) {
 		m.reconsider()
 	case 1:
 		m.log("the address of %s is corrected to %s in another wedding", s.name, contact)
-		m.command(false, func() { m.w.Follow(s.owner, wrong, in.Method, m.now) })
+		m.command(false, func() { m.w.Reminder().Follow(s.owner, wrong, in.Method, m.now) })
 		m.visit(false) // otherwise a later event could make the update look like a duplicate
 		m.reconsider()
 	default:
 		m.log("the planner corrects the address of %s to %s", s.name, contact)
 		in.troubled = true
-		m.command(false, func() { check(m.w.Readdress(s.name, wrong, in.Address, m.now)) })
+		m.command(false, func() { check(m.w.Reminder().Readdress(s.name, wrong, in.Address, m.now)) })
 	}
 }
 
@@ -256,7 +256,7 @@ func (m *model) plan(s *supplier) {
 		for i := range s.notes {
 			s.notes[i].read = true
 		}
-		m.command(true, func() { m.w.ReadRemarks(s.key, m.w.Remarked, m.now) })
+		m.command(true, func() { m.w.RemarkLog().MarkRead(s.key, m.w.Remarked, m.now) })
 	case 1:
 		id := s.name
 		for _, in := range s.inboxes {
@@ -266,13 +266,13 @@ func (m *model) plan(s *supplier) {
 		}
 		m.log("the planner asks %s again", id)
 		m.command(false, func() {
-			if err := m.w.AskAgain(m, id, m.now); !errors.Is(err, messaging.ErrUnreachable) {
+			if err := m.w.Reminder().AskAgain(m.w.Bind(m), id, m.now); !errors.Is(err, messaging.ErrUnreachable) {
 				check(err)
 			}
 		})
 	default:
 		m.command(true, func() {
-			if m.w.WithdrawDecline(s.key) {
+			if m.w.Book().WithdrawDecline(s.key) {
 				m.log("the planner withdraws the decline of %s", s.name)
 				s.did(deed{kind: reopened, at: m.now, arrived: m.now})
 			}
@@ -318,7 +318,7 @@ func (m *model) write(s *supplier, kind string) {
 		for range count {
 			text := "text " + strconv.Itoa(m.serial())
 			m.command(kind != answers.RemarkAutomatic, func() {
-				check(m.w.AddRemark(answers.Remark{ID: text, Person: s.key, Kind: kind, Text: text, At: at}))
+				check(m.w.Book().AddRemark(answers.Remark{ID: text, Person: s.key, Kind: kind, Text: text, At: at}))
 			})
 			s.notes = append(s.notes, note{text: text, reply: kind != answers.RemarkAutomatic})
 		}
@@ -360,7 +360,7 @@ func (m *model) respond(s *supplier) {
 		if s.did(d); a.Comment != "" {
 			s.notes = append(s.notes, note{text: a.Comment})
 		}
-		if expected && m.w.Question(s.key, m.now).Answer == nil {
+		if expected && m.w.Book().Question(s.key, m.now).Answer == nil {
 			m.fail("rule 1: the yes of %s to the current values does not count", s.name)
 		}
 	})

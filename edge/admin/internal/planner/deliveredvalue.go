@@ -31,13 +31,13 @@ func (x *weddingView) delivered(r *messaging.Row) (all []deliveredValue) {
 	if x.Status == facts.Cancelled && !slices.Contains(names, facts.Status) {
 		names = append(names, facts.Status)
 	}
-	if len(r.Holds) == 0 && r.Answer == nil && r.State != tracking.Delivered { // a row holds no value of a cleared fact
+	if len(r.Delivered) == 0 && r.Answer == nil && r.State != tracking.Delivered { // a row holds no value of a cleared fact
 		return nil
 	}
 	for _, fact := range names {
-		value, now := r.Holds[fact], x.current(fact)
+		value, now := r.Delivered[fact], x.current(fact)
 		if fact == facts.Start {
-			value = cmp.Or(value, r.Holds[facts.Date])
+			value = cmp.Or(value, r.Delivered[facts.Date])
 		}
 		if r.Answer != nil {
 			value = now

@@ -55,8 +55,8 @@ func (r *row) read(ctx context.Context, source Source) (content, error) {
 	if err == nil && listed.ForOwner() != listed {
 		c.forOwner, err = event.Encode(listed.ForOwner())
 	}
-	for _, p := range w.Active() {
-		if w.Withdrawn(p.Owner) {
+	for _, p := range w.Participants.Active() {
+		if w.Snapshot().Withdrawn(p.Owner) {
 			c.withdrawn = append(c.withdrawn, p.Owner)
 		}
 	}

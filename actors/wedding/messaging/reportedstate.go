@@ -18,9 +18,9 @@ const (
 	stateRemoved     tracking.State = "removed"
 )
 
-// MirroredState is the part of a participant's row that a product mirrors in its own database. It leaves out the progress of
+// ReportedState is the part of a participant's row that a product mirrors in its own database. It leaves out the progress of
 // deliveries, which changes several times with every message.
-type MirroredState struct {
+type ReportedState struct {
 	Person   string         `json:"person"` // see Participant.PersonKey
 	State    tracking.State `json:"state"`
 	Reason   string         `json:"reason,omitempty"`
@@ -29,18 +29,18 @@ type MirroredState struct {
 	Answered int64          `json:"answered,omitempty"` // when the person gave the answer that counts, in Unix microseconds
 }
 
-// MirroredChange is the content of a notice of the kind NoticeStanding.
-type MirroredChange struct {
-	MirroredState
+// StateChange is the content of a notice of the kind NoticeStanding.
+type StateChange struct {
+	ReportedState
 	Participant string         `json:"participant"`
 	Previous    tracking.State `json:"previous,omitempty"`
 	// Sequence rises with each change. It follows the clock, so that it also rises after a deletion or a restore.
 	Sequence int64 `json:"sequence"`
 }
 
-// Mirror is what a wedding has reported about its participants.
-type Mirror struct {
-	Standings map[string]MirroredState `json:"standings,omitempty"` // by the participant's ID
+// ReportedStates is what a wedding has reported about its participants.
+type ReportedStates struct {
+	Standings map[string]ReportedState `json:"standings,omitempty"` // by the participant's ID
 	Scope     string                   `json:"scope"`               // see Wedding.mirrorScope
 	Sequence  int64                    `json:"sequence"`
 }
@@ -50,14 +50,14 @@ type Mirror struct {
 //
 // restored is the time of a restore that awaits review, or zero. The product may then know more than the wedding, so only removals and
 // later answers are reported.
-func (ms *Messenger) ReportStates(dir reach.Directory, m *Mirror, scope string, restored, now time.Time) {
+func (ms *Messenger) ReportStates(dir reach.Directory, m *ReportedStates, scope string, restored, now time.Time) {
 	if scope != m.Scope {
 		m.Scope = scope
 		for id := range m.Standings {
 			m.doubt(id)
 		}
 	}
-	current, answerOf := ms.mirroredStates(dir, m)
+	current, answerOf := ms.currentStates(dir, m)
 	for _, id := range slices.Sorted(maps.Keys(current)) {
 		certain := restored.IsZero() || current[id].State == stateRemoved || max(current[id].Answered, m.Standings[id].Answered) > restored.UnixMicro()
 		changed := current[id] != m.Standings[id]
@@ -67,16 +67,16 @@ func (ms *Messenger) ReportStates(dir reach.Directory, m *Mirror, scope string, 
 	}
 }
 
-// mirroredStates returns the mirrored state and the answer of each participant who is active or was last reported as active, by ID.
-func (ms *Messenger) mirroredStates(dir reach.Directory, m *Mirror) (map[string]MirroredState, map[string]*answers.Answer) {
-	states, answerOf := map[string]MirroredState{}, map[string]*answers.Answer{}
+// currentStates returns the mirrored state and the answer of each participant who is active or was last reported as active, by ID.
+func (ms *Messenger) currentStates(dir reach.Directory, m *ReportedStates) (map[string]ReportedState, map[string]*answers.Answer) {
+	states, answerOf := map[string]ReportedState{}, map[string]*answers.Answer{}
 	for id, reported := range m.Standings {
-		states[id] = MirroredState{Person: reported.Person, State: stateRemoved, Need: brief.NeedRemoved}
+		states[id] = ReportedState{Person: reported.Person, State: stateRemoved, Need: brief.NeedRemoved}
 	}
 	index := ms.Table.rowIndex()
 	for _, p := range ms.Team.Active() {
 		row := ms.Table.participantRow(dir, p, dir.Methods(p), index)
-		s := MirroredState{Person: row.Person, State: row.State, Reason: row.Reason, Need: ms.Snapshot.Brief(row.Person).Need, Unread: row.Unread}
+		s := ReportedState{Person: row.Person, State: row.State, Reason: row.Reason, Need: ms.Snapshot.Brief(row.Person).Need, Unread: row.Unread}
 		if row.Cancellation != nil {
 			row.State = tracking.BookingCancelled
 		}
@@ -99,9 +99,9 @@ func (ms *Messenger) mirroredStates(dir reach.Directory, m *Mirror) (map[string]
 	return states, answerOf
 }
 
-func (ms *Messenger) reportState(m *Mirror, id string, s MirroredState, answer *answers.Answer, now time.Time) {
+func (ms *Messenger) reportState(m *ReportedStates, id string, s ReportedState, answer *answers.Answer, now time.Time) {
 	m.Sequence = max(m.Sequence+1, now.UnixMicro())
-	change := &MirroredChange{MirroredState: s, Participant: id, Previous: m.Standings[id].State, Sequence: m.Sequence}
+	change := &StateChange{ReportedState: s, Participant: id, Previous: m.Standings[id].State, Sequence: m.Sequence}
 	ms.Queue.Add(Notice{Kind: NoticeStanding, Person: s.Person, Answer: answer, Standing: change, At: now})
 	collect.Put(&m.Standings, id, s)
 	if s.State == stateRemoved {
@@ -110,7 +110,7 @@ func (ms *Messenger) reportState(m *Mirror, id string, s MirroredState, answer *
 }
 
 // Recover adopts the scope that follows a restore. The states are reported again, except for answers: the product has those or newer ones.
-func (m *Mirror) Recover(scope string) {
+func (m *ReportedStates) Recover(scope string) {
 	m.Scope = scope
 	for id, s := range m.Standings {
 		if s.Answered == 0 {
@@ -120,7 +120,7 @@ func (m *Mirror) Recover(scope string) {
 }
 
 // doubt makes the wedding report a participant's mirrored state again. No current mirrored state has an empty Need.
-func (m *Mirror) doubt(id string) {
+func (m *ReportedStates) doubt(id string) {
 	s := m.Standings[id]
 	s.Need = ""
 	m.Standings[id] = s

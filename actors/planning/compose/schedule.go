@@ -31,9 +31,9 @@ type Timing struct {
 
 func (t Timing) urgentAt(at time.Time) bool { return !t.Deadline.IsZero() && !at.Before(t.Deadline) }
 
-// Hold applies its target's quiet hours and digest to a new delivery, unless it is urgent. It reports whether
+// Schedule applies its target's quiet hours and digest to a new delivery, unless it is urgent. It reports whether
 // [Composer.Prepare] must follow, which uses the log.
-func (c *Composer) Hold(d *event.Delivery, t Timing) (prepare bool) {
+func (c *Composer) Schedule(d *event.Delivery, t Timing) (prepare bool) {
 	d.Quiet = t.Match.Quiet(t.Type)
 	d.Critical = t.Match.Critical(t.Type)
 	digests := t.Match.Digests(t.Type) && !origin.IsNotice(d)

@@ -17,19 +17,19 @@ func ChannelOf(prefix, id string) string {
 	return prefix + id
 }
 
-// Mirrors reports whether a mapping asks for the mirrored states of a wedding's participants.
-func (s *Service) Mirrors(agency, id string) bool {
+// ReportsStates reports whether a mapping asks for the mirrored states of a wedding's participants.
+func (s *Service) ReportsStates(agency, id string) bool {
 	return s.Registry.Asks(ChannelOf(event.PlannerChannelOf(agency), id), event.ParticipantChanged)
 }
 
-// mirrorParticipants adds the notices that a product needs to mirror the participants. They are stored with the change that
+// reportStates adds the notices that a product needs to mirror the participants. They are stored with the change that
 // causes them, whichever command that is.
-func (k *Keeper) mirrorParticipants() {
-	if k.w.Private != nil || !k.Mirrors(k.w.Agency, k.w.ID) {
-		k.w.Mirror = nil
+func (k *Keeper) reportStates() {
+	if k.w.Private != nil || !k.ReportsStates(k.w.Agency, k.w.ID) {
+		k.w.Reported = nil
 		return
 	}
-	k.w.ReportStandings(k.Directory(), k.Now())
+	k.w.ReportStates(k.Directory(), k.Now())
 }
 
 // outboxProblem is the subject and the source of the problem that lists the product's rows which cannot be applied.
