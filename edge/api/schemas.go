@@ -8,6 +8,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
@@ -30,6 +31,7 @@ func correctSchemas(doc *huma.OpenAPI) {
 }
 
 // documentFields notes that a list in a response is never null, and that the zero value of an optional pointer has a meaning.
+// It also lists the reasons of a hold.
 func documentFields(s *huma.Schema, t reflect.Type, isRequest bool) {
 	for _, f := range reflect.VisibleFields(t) {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
@@ -42,6 +44,11 @@ func documentFields(s *huma.Schema, t reflect.Type, isRequest bool) {
 		}
 		if f.Type.Kind() == reflect.Pointer && optional {
 			keepZero(property)
+		}
+		if f.Type == reflect.TypeFor[event.HoldReason]() {
+			for _, reason := range event.HoldReasons() {
+				property.Enum = append(property.Enum, string(reason))
+			}
 		}
 	}
 }

@@ -1,7 +1,7 @@
 // Package hold decides whether a delivery may start, and says why not. Dispatch, health, admission, incidents and metrics all derive
 // from [State.Holds]. The package has no locks, goroutines, timers or I/O.
 //
-// To add a hold, add an entry in list.go, its reason to [event.Hold], and a row to the bystander test.
+// To add a hold, declare its [event.HoldReason], and add an entry in list.go and a row to the bystander test.
 package hold
 
 import (
@@ -14,7 +14,8 @@ import (
 
 // Hold is one condition that keeps a delivery from starting. It has the same fields as [event.Hold].
 type Hold struct {
-	Reason, Of     string
+	Reason         event.HoldReason
+	Of             string
 	Detail, Remedy string
 	Since          time.Time // zero if the delivery's own wait says that
 	// Until is when to look again. If it is zero, a message ends the hold. If it has passed, the hold lets one call through.
@@ -46,7 +47,7 @@ type List struct {
 	all []Hold
 }
 
-func (l *List) add(reason, of string, traits Trait, h Hold) {
+func (l *List) add(reason event.HoldReason, of string, traits Trait, h Hold) {
 	h.Reason, h.Of, h.traits = reason, of, traits
 	l.all = append(l.all, h)
 }
@@ -95,13 +96,13 @@ func (l List) Has(t Trait) bool {
 }
 
 // Applies reports whether there is a hold with a reason, even if it lets a call through.
-func (l List) Applies(reason string) bool {
+func (l List) Applies(reason event.HoldReason) bool {
 	return slices.ContainsFunc(l.all, func(h Hold) bool { return h.Reason == reason })
 }
 
 // Ended reports whether the pending deliveries must be skipped, and why.
 func (l List) Ended() (reason string, ended bool) {
-	if len(l.all) == 0 || l.all[0].Reason != Disabled {
+	if len(l.all) == 0 || l.all[0].Reason != event.HoldDisabled {
 		return "", false
 	}
 	return l.all[0].Detail, true
@@ -135,7 +136,7 @@ type Symptoms struct {
 func (l List) Health(s Symptoms) (event.State, string) {
 	h := l.find(func(h Hold) bool { return h.State != "" })
 	switch {
-	case h.Has(Halts), h.Reason == Account, h.Reason == Rejected:
+	case h.Has(Halts), h.Reason == event.HoldAccount, h.Reason == event.HoldRejected:
 	case s.LogFull != "":
 		return event.Degraded, "the log cannot store delivery results: " + s.LogFull
 	case h.State == event.Open, h.State == event.Degraded:

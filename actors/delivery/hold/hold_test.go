@@ -2,7 +2,8 @@ package hold_test
 
 import (
 	"errors"
-	"reflect"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -25,11 +26,12 @@ var (
 
 // everyHold has each hold in the order of the list, with the state that causes it.
 var everyHold = []struct {
-	reason, of string
-	until      time.Time
-	health     event.State
-	mayAsk     bool // the integration still asks for a call slot
-	cause      func(*hold.State)
+	reason event.HoldReason
+	of     string
+	until  time.Time
+	health event.State
+	mayAsk bool // the integration still asks for a call slot
+	cause  func(*hold.State)
 }{
 	{"suspended", "integration", never, event.Suspended, false, func(s *hold.State) { s.Suspended = "it keeps crashing" }},
 	{"disabled", "integration", never, event.DisabledState, false, func(s *hold.State) { s.Disabled = event.ReasonDeleted }},
@@ -101,10 +103,10 @@ func TestTheEarlierHoldIsShown(t *testing.T) {
 func TestARequestForAPermitIsBlamedOnWhatItWaitsFor(t *testing.T) {
 	t.Parallel()
 	asking := hold.Permit{Asking: true}
-	for want, s := range map[string]hold.State{
-		hold.Busy:        {Permit: asking, Asking: 1, AwaitsTurn: true},
-		hold.Wedding:     {Permit: asking, Asking: 1},
-		hold.AccountRate: {Permit: asking},
+	for want, s := range map[event.HoldReason]hold.State{
+		event.HoldBusy:        {Permit: asking, Asking: 1, AwaitsTurn: true},
+		event.HoldWedding:     {Permit: asking, Asking: 1},
+		event.HoldAccountRate: {Permit: asking},
 	} {
 		if got := s.Holds(now).First().Reason; got != want {
 			t.Errorf("the hold is %q, want %q", got, want)
@@ -120,15 +122,34 @@ func TestAPausedAccountIsTheAccountsHold(t *testing.T) {
 	}
 }
 
-func TestTheAPIListsEveryReason(t *testing.T) {
+func TestHoldReasonsListsEveryHoldInOrder(t *testing.T) {
 	t.Parallel()
-	field, _ := reflect.TypeFor[event.Hold]().FieldByName("Reason")
-	var want []string
+	var want []event.HoldReason
 	for _, c := range everyHold {
 		want = append(want, c.reason)
 	}
-	if got := strings.Split(field.Tag.Get("enum"), ","); !slices.Equal(got, want) {
-		t.Errorf("event.Hold lists %q, want %q", got, want)
+	if got := event.HoldReasons(); !slices.Equal(got, want) {
+		t.Errorf("HoldReasons lists %q, want %q", got, want)
+	}
+}
+
+func TestTheManualListsEveryReason(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../../docs/integrate/failures.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(page), "| `reason` | the delivery waits for |\n")
+	table, _, _ = strings.Cut(table, "\n\n")
+	var got []event.HoldReason
+	for _, cell := range regexp.MustCompile("(?m)^\\| `(.*?)` \\|").FindAllStringSubmatch(table, -1) {
+		for reason := range strings.SplitSeq(cell[1], "`, `") {
+			got = append(got, event.HoldReason(reason))
+		}
+	}
+	slices.Sort(got)
+	if want := slices.Sorted(slices.Values(event.HoldReasons())); !slices.Equal(got, want) {
+		t.Errorf("the manual lists %q, want %q", got, want)
 	}
 }
 

@@ -9,24 +9,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/times"
 )
 
-// The reasons that other packages refer to.
-const (
-	Suspended   = "suspended"
-	Disabled    = "disabled"
-	Rejected    = "rejected"
-	Account     = "account"
-	Breaker     = "breaker"
-	QuietHours  = "quiet_hours"
-	AccountRate = "account_rate"
-	Handover    = "handover"
-	Proxy       = "proxy"
-	Order       = "order"
-	OwnerSlots  = "owner_slots"
-	CallSlots   = "call_slots"
-	Busy        = "busy"
-	Wedding     = "wedding"
-)
-
 // Whose a hold is.
 const (
 	OfAddress     = "address"
@@ -51,33 +33,33 @@ func (s *State) Holds(now time.Time) List {
 func (s *State) configuration(l *List) {
 	const halts = Halts | Stops | Recalls
 	if s.Suspended != "" {
-		l.add(Suspended, ofIntegration, halts, Hold{State: event.Suspended, Detail: s.Suspended, Remedy: "an admin reinstates the integration"})
+		l.add(event.HoldSuspended, ofIntegration, halts, Hold{State: event.Suspended, Detail: s.Suspended, Remedy: "an admin reinstates the integration"})
 	}
 	if s.Disabled != "" {
-		l.add(Disabled, ofIntegration, halts, Hold{State: event.DisabledState, Detail: s.Disabled, Remedy: "nothing; it will be skipped"})
+		l.add(event.HoldDisabled, ofIntegration, halts, Hold{State: event.DisabledState, Detail: s.Disabled, Remedy: "nothing; it will be skipped"})
 	}
 	if s.Unconfigured {
 		const detail = "this node cannot find the integration's configuration, and has no record of its deletion"
-		l.add("unconfigured", ofNode, halts, Hold{State: event.Paused, Detail: detail, Remedy: "the node receives the configuration"})
+		l.add(event.HoldUnconfigured, ofNode, halts, Hold{State: event.Paused, Detail: detail, Remedy: "the node receives the configuration"})
 	}
 	if p := s.Pause; p.Wanted() {
-		l.add("paused", ofIntegration, halts, Hold{State: event.Paused, Detail: cmp.Or(p.Reason, "paused by an admin"), Remedy: "an admin resumes the integration", Since: p.At})
+		l.add(event.HoldPaused, ofIntegration, halts, Hold{State: event.Paused, Detail: cmp.Or(p.Reason, "paused by an admin"), Remedy: "an admin resumes the integration", Since: p.At})
 	}
 	if err := s.Misconfigured; err != nil {
-		l.add("misconfigured", ofIntegration, halts, Hold{State: event.Paused, Detail: err.Error(), Remedy: "an admin corrects the integration or its account"})
+		l.add(event.HoldMisconfigured, ofIntegration, halts, Hold{State: event.Paused, Detail: err.Error(), Remedy: "an admin corrects the integration or its account"})
 	} else if err := s.AccountPaused; err != nil {
-		l.add("paused", ofAccount, halts, Hold{State: event.Paused, Detail: err.Error(), Remedy: "an admin resumes or enables the account"})
+		l.add(event.HoldPaused, ofAccount, halts, Hold{State: event.Paused, Detail: err.Error(), Remedy: "an admin resumes or enables the account"})
 	}
 }
 
 func (s *State) outages(l *List) {
 	if a := &s.Account; !a.Due.IsZero() {
-		l.add(Account, ofAccount, Stops|Vendor, Hold{
+		l.add(event.HoldAccount, ofAccount, Stops|Vendor, Hold{
 			State: a.State, Detail: a.Detail, Remedy: "a probe through the account succeeds", Since: a.Since, Until: s.probeAt(a.Due),
 		})
 	}
 	if p := s.Pause; p != nil && !p.Wanted() {
-		l.add(Rejected, ofIntegration, Stops, Hold{
+		l.add(event.HoldRejected, ofIntegration, Stops, Hold{
 			State: event.Paused, Detail: p.Reason, Remedy: "an admin corrects the integration, or a probe succeeds", Since: p.At, Until: s.breakerAt(l.now),
 		})
 	}
@@ -86,45 +68,45 @@ func (s *State) outages(l *List) {
 		if s.Breaker != delivery.Closed {
 			h.State = event.Open
 		}
-		l.add("network", ofNode, 0, h)
+		l.add(event.HoldNetwork, ofNode, 0, h)
 	}
 	if s.Breaker != delivery.Closed {
-		l.add(Breaker, ofIntegration, Stops|Vendor, Hold{
+		l.add(event.HoldBreaker, ofIntegration, Stops|Vendor, Hold{
 			State: event.Open, Detail: "the vendor failed: " + s.LastError, Remedy: "a probe succeeds, or an admin resets the breaker",
 			Since: s.Since, Until: s.breakerAt(l.now),
 		})
 	}
 	if until := s.Throttled; until.After(l.now) {
-		l.add("vendor_limit", ofIntegration, Vendor|Recalls, s.limited("the vendor accepts no calls", until))
+		l.add(event.HoldVendorLimit, ofIntegration, Vendor|Recalls, s.limited("the vendor accepts no calls", until))
 	}
 }
 
 func (s *State) delivery(l *List) {
 	if s.Unreviewed {
-		l.add("review", ofWedding, 0, Hold{Detail: "its wedding awaits a review after a restore", Remedy: "a planner reviews the wedding"})
+		l.add(event.HoldReview, ofWedding, 0, Hold{Detail: "its wedding awaits a review after a restore", Remedy: "a planner reviews the wedding"})
 	}
 	if until := s.NotBefore; until.After(l.now) {
-		l.add("scheduled", OfAddress, 0, Hold{Detail: "it is held for quiet hours, a digest or pacing", Remedy: "its time comes", Until: until})
+		l.add(event.HoldScheduled, OfAddress, 0, Hold{Detail: "it is held for quiet hours, a digest or pacing", Remedy: "its time comes", Until: until})
 	}
 	if until := s.QuietUntil; until.After(l.now) {
-		l.add(QuietHours, OfAddress, 0, Hold{Detail: "the recipient has quiet hours", Remedy: "they end", Until: until})
+		l.add(event.HoldQuietHours, OfAddress, 0, Hold{Detail: "the recipient has quiet hours", Remedy: "they end", Until: until})
 	}
 	if until := s.LimitedUntil; until.After(l.now) {
-		l.add("recipient_limit", OfAddress, Vendor, s.limited("the vendor accepts no calls for a recipient", until))
+		l.add(event.HoldRecipientLimit, OfAddress, Vendor, s.limited("the vendor accepts no calls for a recipient", until))
 	}
 	if s.Refusal != "" {
-		l.add("refused", OfAddress, 0, Hold{
+		l.add(event.HoldRefused, OfAddress, 0, Hold{
 			State: event.Degraded, Detail: "the vendor has refused a message, which is being retried: " + s.Refusal, Remedy: "a retry succeeds",
 			Until: times.Later(s.RetryAt, l.now),
 		})
 	}
 	if until := s.RetryAt; until.After(l.now) {
-		l.add("retry", OfAddress, 0, Hold{Detail: "its last attempt has failed", Remedy: "its retry is due, or an admin resets the integration", Until: until})
+		l.add(event.HoldRetry, OfAddress, 0, Hold{Detail: "its last attempt has failed", Remedy: "its retry is due, or an admin resets the integration", Until: until})
 	}
 	if until := s.PausedUntil; until.After(l.now) && s.Unwritten {
-		l.add(Wedding, ofWedding, 0, Hold{Detail: "its wedding cannot be read", Remedy: "the wedding responds", Until: until})
+		l.add(event.HoldWedding, ofWedding, 0, Hold{Detail: "its wedding cannot be read", Remedy: "the wedding responds", Until: until})
 	} else if until.After(l.now) {
-		l.add("pace", OfAddress, 0, Hold{Detail: "calls for its recipient are spaced out", Remedy: "its turn comes", Until: until})
+		l.add(event.HoldPace, OfAddress, 0, Hold{Detail: "calls for its recipient are spaced out", Remedy: "its turn comes", Until: until})
 	}
 }
 
@@ -140,16 +122,16 @@ func (s *State) turns(l *List) {
 		if p.Slow && s.Pending {
 			h.State = event.Degraded
 		}
-		l.add(AccountRate, ofAccount, 0, h)
+		l.add(event.HoldAccountRate, ofAccount, 0, h)
 	}
 	if s.Standby {
 		const detail = "not known yet: deliveries wait for a slow call that the shard's previous owner is finishing"
-		l.add(Handover, ofNode, 0, Hold{State: event.Unknown, Detail: detail, Remedy: "that call finishes"})
+		l.add(event.HoldHandover, ofNode, 0, Hold{State: event.Unknown, Detail: detail, Remedy: "that call finishes"})
 	} else if s.NoLease {
-		l.add(Handover, ofNode, Recalls, Hold{Detail: "the integration is moving to another node", Remedy: "that node takes over"})
+		l.add(event.HoldHandover, ofNode, Recalls, Hold{Detail: "the integration is moving to another node", Remedy: "that node takes over"})
 	}
 	if b := &s.Blockage; b.Proxy && s.Pending {
-		l.add(Proxy, ofNode, 0, Hold{
+		l.add(event.HoldProxy, ofNode, 0, Hold{
 			State: event.Healthy, Detail: "deliveries are waiting, because " + b.Cause.Error(),
 			Remedy: "an operator repairs the proxy, or corrects delivery.proxy", Until: s.probeAt(b.Until),
 		})
@@ -159,41 +141,41 @@ func (s *State) turns(l *List) {
 		if s.BehindUntil.After(l.now) {
 			h.Until = s.BehindUntil
 		}
-		l.add(Order, OfAddress, 0, h)
+		l.add(event.HoldOrder, OfAddress, 0, h)
 	}
 }
 
 func (s *State) queues(l *List) {
 	const moreSlots = "raise delivery.maxConcurrentWebhooks"
 	if s.AtMaxInFlight {
-		l.add("concurrency", ofIntegration, Limit|Queue, Hold{
+		l.add(event.HoldConcurrency, ofIntegration, Limit|Queue, Hold{
 			Detail: "limited by its number of concurrent calls", Remedy: "raise its limits.maxInFlight if the vendor allows more",
 		})
 	} else if s.HostLimited {
-		l.add("concurrency", ofIntegration, Limit|Queue, Hold{
+		l.add(event.HoldConcurrency, ofIntegration, Limit|Queue, Hold{
 			Detail: "limited by the number of concurrent calls to its host", Remedy: "raise delivery.callsPerHost if the host allows more",
 		})
 	}
 	if s.AwaitsSlot && s.OwnerLimited {
-		l.add(OwnerSlots, ofOwner, Limit|Queue, Hold{Detail: "limited by its share of the call slots", Remedy: moreSlots + " or owners.callPercent"})
+		l.add(event.HoldOwnerSlots, ofOwner, Limit|Queue, Hold{Detail: "limited by its share of the call slots", Remedy: moreSlots + " or owners.callPercent"})
 	} else if s.AwaitsSlot {
-		l.add(CallSlots, ofNode, Limit|Queue, Hold{Detail: "limited by its share of the call slots", Remedy: moreSlots})
+		l.add(event.HoldCallSlots, ofNode, Limit|Queue, Hold{Detail: "limited by its share of the call slots", Remedy: moreSlots})
 	}
 	if until := s.RateAt; until.After(l.now) {
-		l.add("rate", ofIntegration, Limit, Hold{Detail: "limited by its rate limit", Remedy: "raise its limits.perSecond if the vendor allows more", Until: until})
+		l.add(event.HoldRate, ofIntegration, Limit, Hold{Detail: "limited by its rate limit", Remedy: "raise its limits.perSecond if the vendor allows more", Until: until})
 	}
 	if s.AwaitsTurn {
-		l.add(Busy, ofNode, Queue, Hold{Detail: "the node is behind", Remedy: "it catches up"})
+		l.add(event.HoldBusy, ofNode, Queue, Hold{Detail: "the node is behind", Remedy: "it catches up"})
 	}
 	if s.Asking > 0 {
 		traits := Queue
 		if s.AskingFull {
 			traits = 0
 		}
-		l.add(Wedding, ofWedding, traits, Hold{Detail: "weddings are being asked for their current facts", Remedy: "they respond"})
+		l.add(event.HoldWedding, ofWedding, traits, Hold{Detail: "weddings are being asked for their current facts", Remedy: "they respond"})
 	}
 	if p := &s.Permit; p.Asking { // last, because the request may be waiting for the node or for a wedding
-		l.add(AccountRate, ofAccount, 0, Hold{Detail: "the limits of the account " + p.Account + " are being checked", Remedy: "the log responds"})
+		l.add(event.HoldAccountRate, ofAccount, 0, Hold{Detail: "the limits of the account " + p.Account + " are being checked", Remedy: "the log responds"})
 	}
 }
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/delivery/turns"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/queue/admission"
 )
 
@@ -48,7 +48,7 @@ func (in *integration) rank() turns.Rank {
 		return turns.HighestRank
 	}
 	rank, holds := in.inbox.Rank(), in.holds()
-	return turns.RankOf(rank.Class(), rank.Heavy() || in.vendorFails(holds) || holds.Applies(hold.Proxy))
+	return turns.RankOf(rank.Class(), rank.Heavy() || in.vendorFails(holds) || holds.Applies(event.HoldProxy))
 }
 
 // promoteTickets keeps a new delivery from waiting behind the integration's earlier requests of a lower rank.

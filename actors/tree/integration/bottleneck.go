@@ -42,15 +42,15 @@ func (in *integration) withdrawWait() { in.cfg.Waits.Update(&in.bottleneck.wait,
 // currentWait returns the resource of wedsync's own that the first hold stands for, if any.
 func (in *integration) currentWait(holds hold.List) (w admission.Wait) {
 	switch holds.First().Reason {
-	case hold.Proxy:
+	case event.HoldProxy:
 		w = admission.Wait{For: admission.Proxy}
-	case hold.CallSlots, hold.OwnerSlots:
+	case event.HoldCallSlots, event.HoldOwnerSlots:
 		w = admission.Wait{For: admission.CallSlot, Account: in.mailbox, Vendor: in.entryVendor()}
-	case hold.AccountRate:
+	case event.HoldAccountRate:
 		if a := in.limitedAccount(); a != nil {
 			w = admission.Wait{For: admission.AccountRate, Account: a.ID, Vendor: a.Vendor, PerSecond: a.Limits.PerSecond}
 		}
-	case hold.Busy:
+	case event.HoldBusy:
 		w = admission.Wait{For: admission.SendingWindow}
 	}
 	if w.For == 0 {
@@ -114,7 +114,7 @@ func (in *integration) delayedByWedsync(holds hold.List, now time.Time) bool {
 	if unanswered := in.blockage.Cause != nil || in.calling() > 0; unanswered && in.cfg.Egress.Suspect() {
 		return true
 	}
-	if holds.Applies(hold.Proxy) && !holds.Has(hold.Halts) {
+	if holds.Applies(event.HoldProxy) && !holds.Has(hold.Halts) {
 		return true
 	}
 	return in.entry != nil && in.cfg.Delayed(&in.entry.Integration) && !in.vendorAtFault(holds, now)

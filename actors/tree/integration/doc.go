@@ -15,13 +15,7 @@
 //	refusal.go   retries a message that a shared account's vendor has refused
 //	throttle.go  applies a vendor's rate limit to one recipient, or to all
 //
-// Package hold alone decides whether a delivery may start, and holds.go gives it the state. These are its holds, in order:
-//
-//	configuration  suspended, disabled, unconfigured, paused, misconfigured
-//	outages        account, rejected, network, breaker, vendor_limit
-//	delivery       review, scheduled, quiet_hours, recipient_limit, refused, retry, pace
-//	turns          account_rate, handover, proxy, order
-//	queues         concurrency, owner_slots, call_slots, rate, busy, wedding
+// Package hold alone decides whether a delivery may start, and holds.go gives it the state. See [event.HoldReasons].
 //
 // The states of an integration:
 //

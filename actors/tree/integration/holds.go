@@ -100,7 +100,7 @@ func (in *integration) holdBack(t *core.Task, now time.Time) bool {
 	switch h := s.Holds(now).First(); {
 	case h.Reason == "":
 		return false
-	case h.Reason == hold.QuietHours: // its lane must notice them too, and let critical deliveries pass
+	case h.Reason == event.HoldQuietHours: // its lane must notice them too, and let critical deliveries pass
 		in.step(core.Postpone{Task: t})
 	case h.Until.IsZero():
 		lock := in.sendLockAhead(t)

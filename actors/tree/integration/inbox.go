@@ -99,9 +99,9 @@ func (in *integration) step(input core.InboxInput) {
 // sweepNow reports the cause of the lanes' wait to the Inbox.
 func (in *integration) sweepNow() {
 	holds, idle := in.holds(), in.calling() == 0
-	onlyAsking := idle && !in.queued && holds.Applies(hold.Wedding)
+	onlyAsking := idle && !in.queued && holds.Applies(event.HoldWedding)
 	awaitsSlot := idle && in.queued
-	in.step(core.Sweep{Behind: holds.Applies(hold.Busy) || onlyAsking, AwaitsSlot: awaitsSlot, SlotsFull: awaitsSlot && in.cfg.Gate.NodeLimited(in.id)})
+	in.step(core.Sweep{Behind: holds.Applies(event.HoldBusy) || onlyAsking, AwaitsSlot: awaitsSlot, SlotsFull: awaitsSlot && in.cfg.Gate.NodeLimited(in.id)})
 }
 
 // sync starts a worker that uses the log for the Inbox.

@@ -3,14 +3,15 @@ package integration
 import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/metrics/observer"
 )
 
 // observe publishes the integration's breaker and backoff to the observer.
 func (in *integration) observe(holds hold.List) {
-	calls := observer.Calls{Breaker: in.breaker.State().String(), Suspended: holds.Applies(hold.Suspended)}
-	if holds.Applies(hold.Account) {
+	calls := observer.Calls{Breaker: in.breaker.State().String(), Suspended: holds.Applies(event.HoldSuspended)}
+	if holds.Applies(event.HoldAccount) {
 		calls.Breaker = delivery.Open.String()
 	}
 	if holds.Has(hold.Halts) {

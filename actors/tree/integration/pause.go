@@ -78,7 +78,7 @@ func (in *integration) askAgain() {
 	for t := range in.inbox.Tasks() {
 		t.Pausing = false
 	}
-	if holds := in.holds(); holds.Applies(hold.Rejected) && !holds.Has(hold.Halts) { // a probe may end the pause
+	if holds := in.holds(); holds.Applies(event.HoldRejected) && !holds.Has(hold.Halts) { // a probe may end the pause
 		in.breaker.Ask(in.cfg.Now())
 	}
 }

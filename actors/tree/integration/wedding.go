@@ -111,7 +111,7 @@ func (in *integration) askWedding(what string, ask func(context.Context) error, 
 // recallCleared withholds the cleared calls that may no longer start.
 func (in *integration) recallCleared(holds hold.List) {
 	in.cleared = slices.DeleteFunc(in.cleared, func(c call) bool {
-		vendorDown := !c.probe && holds.Applies(hold.Breaker)
+		vendorDown := !c.probe && holds.Applies(event.HoldBreaker)
 		recalled := holds.Has(hold.Recalls) || vendorDown || in.cfg.Erased(c.delivery)
 		if recalled {
 			in.withhold(c, time.Time{})

@@ -38,7 +38,7 @@ func (a *actor) checkHolds(now time.Time) {
 		if holds.First().Reason == "" {
 			a.w.fail("%v leaves %s waiting without a hold", a, t.Delivery.ID)
 		}
-		if holds.Has(hold.Queue) || holds.Applies(hold.Order) {
+		if holds.Has(hold.Queue) || holds.Applies(event.HoldOrder) {
 			continue
 		}
 		if _, end := holds.MayStart(); !end.IsZero() && (!a.wake.set || a.wake.at.After(end)) {

@@ -25,7 +25,7 @@ func (a agency) holdsIn(path string) (all []event.Hold) {
 }
 
 // wantHolds checks why two notes wait, in the list of pending deliveries and in their events' status.
-func (a agency) wantHolds(first, second string, timed bool) {
+func (a agency) wantHolds(first, second event.HoldReason, timed bool) {
 	a.t.Helper()
 	for name, all := range map[string][]event.Hold{
 		"list":   a.holdsIn("deliveries/waiting"),

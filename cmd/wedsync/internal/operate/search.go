@@ -165,7 +165,7 @@ func printDelivery(p cli.Printer, d server.Delivered) error {
 	}
 	if w := d.Waiting; w != nil && w.Hold != nil {
 		h := w.Hold
-		printHold(p, w.Integration, &api.Hold{Reason: h.Reason, Detail: h.Detail, Remedy: h.Remedy, Since: h.Since, Until: h.Until})
+		printHold(p, w.Integration, &api.Hold{Reason: string(h.Reason), Detail: h.Detail, Remedy: h.Remedy, Since: h.Since, Until: h.Until})
 	}
 	for i, e := range d.Ends {
 		p.Say("%s", strings.TrimSpace(cli.Plain(string(e.Outcome)+" "+e.Reason)))

@@ -109,7 +109,7 @@ func Hold(h *event.Hold) templ.Component {
 }
 
 func holdDetail(h *event.Hold) string {
-	if h.Reason == "rejected" || h.Reason == "paused" && h.Of == "integration" {
+	if h.Reason == event.HoldRejected || h.Reason == event.HoldPaused && h.Of == "integration" {
 		return "Paused: " + ReasonText(h.Detail)
 	}
 	return ReasonText(h.Detail)
@@ -191,8 +191,10 @@ func PlainHold(h *event.Hold) templ.Component {
 
 // These holds last until an admin acts or an outage ends.
 var (
-	stopped = []string{"suspended", "disabled", "unconfigured", "paused", "misconfigured", "rejected"}
-	outages = []string{"account", "breaker", "network", "proxy"}
+	stopped = []event.HoldReason{
+		event.HoldSuspended, event.HoldDisabled, event.HoldUnconfigured, event.HoldPaused, event.HoldMisconfigured, event.HoldRejected,
+	}
+	outages = []event.HoldReason{event.HoldAccount, event.HoldBreaker, event.HoldNetwork, event.HoldProxy}
 )
 
 // Stalls reports whether a delivery waits for an admin or for the end of an outage. h may be nil.
@@ -200,17 +202,17 @@ func Stalls(h *event.Hold) bool {
 	return h != nil && (slices.Contains(stopped, h.Reason) || slices.Contains(outages, h.Reason))
 }
 
-func holdWords(reason string) string {
+func holdWords(reason event.HoldReason) string {
 	switch {
 	case slices.Contains(stopped, reason):
 		return "Sending is stopped. Tell your administrator, and call if it is urgent."
 	case slices.Contains(outages, reason):
 		return "Messages are not getting through. We keep trying; please call if it is urgent."
-	case reason == "refused", reason == "retry":
+	case reason == event.HoldRefused, reason == event.HoldRetry:
 		return "The last try has failed. We keep trying."
-	case reason == "review":
+	case reason == event.HoldReview:
 		return "It waits until you have reviewed this wedding."
-	case reason == "scheduled", reason == "quiet_hours":
+	case reason == event.HoldScheduled, reason == event.HoldQuietHours:
 		return "It waits for the end of quiet hours, or to be sent together with other news."
 	}
 	return "It waits for its turn."
