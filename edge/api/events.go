@@ -139,6 +139,8 @@ func (a *API) publishList(who *access.Caller, r *http.Request, events []json.Raw
 		var draft ingest.Broadcast
 		if err == nil {
 			draft, err = a.broadcastOf(who, r, &b, i)
+		} else {
+			_ = json.Unmarshal(raw, &b) // continues after an error, so that the result can include the event's id
 		}
 		count += max(len(b.Channels), 1)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -25,7 +26,7 @@ func OpenAPI() ([]byte, error) {
 }
 
 func config(version string) huma.Config {
-	format := huma.Format{Marshal: encodeResponse, Unmarshal: unmarshalBody}
+	format := huma.Format{Marshal: encodeResponse, Unmarshal: input.Unmarshal}
 	return huma.Config{
 		OpenAPI: &huma.OpenAPI{
 			OpenAPI: "3.1.0",

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"net/http"
 	"reflect"
-	"strconv"
-	"strings"
 	"time"
 
 	jsonv2 "github.com/go-json-experiment/json"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -25,7 +24,7 @@ type Publication struct {
 	ID            string          `json:"id,omitempty" maxLength:"128" doc:"Makes the request safe to retry. Default: a new UUIDv7."`
 	OccurredAt    string          `json:"occurredAt,omitempty" format:"date-time" doc:"Default: now."`
 	CorrelationID string          `json:"correlationId,omitempty" maxLength:"128" doc:"Links the event to everything that it causes. Default: the event id."`
-	WeddingID     string          `json:"weddingId,omitempty" maxLength:"128" doc:"The wedding that the event belongs to. Default: the payload's weddingId or coupleId."`
+	WeddingID     looseID         `json:"weddingId,omitempty" maxLength:"128" doc:"The wedding that the event belongs to. Default: the payload's weddingId or coupleId."`
 }
 
 // publish handles POST /api/channels/{name}/publish.
@@ -142,30 +141,19 @@ func (p *Publication) draft(who *access.Caller, r *http.Request) (ingest.Draft, 
 	}
 	return ingest.Draft{
 		Type: p.Type, Payload: p.Payload, ID: p.ID, OccurredAt: at, Source: "api", Sender: senderOf(who), Author: authorOf(who),
-		Caller: who.Actor(), CorrelationID: p.CorrelationID, TraceParent: r.Header.Get(problem.TraceHeader), WeddingID: p.WeddingID,
+		Caller: who.Actor(), CorrelationID: p.CorrelationID, TraceParent: r.Header.Get(problem.TraceHeader), WeddingID: string(p.WeddingID),
 	}, nil
 }
 
 // decodeStrictly decodes a well-formed JSON object and rejects unknown fields. others lists the valid fields
 // beyond those of Publication, for the error message.
 func decodeStrictly(body []byte, into any, others string) error {
-	if jsonv2.Unmarshal(body, into, jsonv2.RejectUnknownMembers(true)) == nil {
-		return nil
-	}
-	if jsonv2.Unmarshal(body, into, jsonv2.RejectUnknownMembers(true), jsonv2.WithUnmarshalers(jsonv2.UnmarshalFromFunc(numericWeddingID))) == nil {
-		return nil
-	}
-	// Fall back to the slower decoder. It matches names case-insensitively, and continues after an error, so
-	// that a rejection can include the event's id.
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.DisallowUnknownFields()
-	err := d.Decode(into)
+	err := input.Strict(body, into)
 	if err == nil {
 		return nil
 	}
 	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		field := kind.Field[strings.LastIndexByte(kind.Field, '.')+1:] // without the names of embedded structs
-		want := "a string"
+		field, want := kind.Field, "a string"
 		switch kind.Type.Kind() {
 		case reflect.Slice:
 			want = "a list"
@@ -177,15 +165,18 @@ func decodeStrictly(body []byte, into any, others string) error {
 	return problem.New(problem.FieldInvalid, "%v; valid fields are %stype, payload, id, occurredAt, correlationId and weddingId", err, others)
 }
 
-// numericWeddingID decodes a weddingId that is a whole number, as a database's IDs often are.
-func numericWeddingID(d *jsontext.Decoder, id *string) error {
-	if d.PeekKind() != '0' || d.StackPointer() != "/weddingId" {
+// looseID is an ID that can also be given as a whole number, as a database's IDs often are.
+type looseID string
+
+// UnmarshalJSONFrom implements [jsonv2.UnmarshalerFrom].
+func (id *looseID) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	if d.PeekKind() != '0' {
 		return errors.ErrUnsupported
 	}
 	number, err := d.ReadValue()
 	if bytes.ContainsAny(number, ".eE") {
-		return strconv.ErrSyntax
+		return &jsonv2.SemanticError{JSONKind: '0'}
 	}
-	*id = string(number)
+	*id = looseID(number)
 	return err
 }

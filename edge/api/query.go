@@ -9,6 +9,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -42,7 +43,7 @@ func parameterMistake(name string, values, known []string) string {
 	case !slices.Contains(known, name):
 		return "unknown query parameter; this operation has " + strings.Join(known, ", ")
 	case len(values) > 1:
-		return repeatedReason
+		return input.Repeated
 	case name == "after", name == "q", name == "name", name == "key": // the first page has no cursor, a search no words, and a total no group
 		return ""
 	case strings.TrimSpace(values[0]) == "":

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -50,16 +51,27 @@ func (c SettingsChange) names() string { return strings.Join(slices.Sorted(maps.
 func (c SettingsChange) decoded() (SettingsChange, error) {
 	change := SettingsChange{}
 	for _, given := range slices.Sorted(maps.Keys(c)) {
-		name, _ := decodedField(reflect.TypeFor[registry.Settings](), given)
+		name := settingName(given)
 		if name == "" {
 			return nil, &event.FieldError{Field: truncate(given, 60), Reason: "is not a setting; leave it out"}
 		}
 		if _, repeated := change[name]; repeated {
-			return nil, &event.FieldError{Field: name, Reason: repeatedReason}
+			return nil, &event.FieldError{Field: name, Reason: input.Repeated}
 		}
 		change[name] = c[given]
 	}
 	return change, nil
+}
+
+// settingName returns the name of the setting that a field is decoded into, or "" if there is none.
+func settingName(given string) string {
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[registry.Settings]()) {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if strings.EqualFold(name, given) {
+			return name
+		}
+	}
+	return ""
 }
 
 func (a *API) routeSettings(r router) {

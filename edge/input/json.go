@@ -45,49 +45,27 @@ func CheckJSON(text []byte) error {
 	return err
 }
 
-// Unmarshal is like json.Unmarshal, for request bodies. Syntax and type errors are returned as an [*Error]
-// that refers to the JSON, not to Go types.
-func Unmarshal(raw []byte, v any) error {
-	text, err := Body(raw)
-	if err != nil {
-		return err
-	}
-	err = json.Unmarshal(text, v)
-	var syntax *json.SyntaxError
-	var kind *json.UnmarshalTypeError
-	switch {
-	case errors.As(err, &syntax):
-		return CheckJSON(text)
-	case errors.As(err, &kind):
-		return newError(lineAt(text, int(kind.Offset)), fieldName(kind), "must be %s, not %s", wanted(kind.Type), kind.Value)
-	case err != nil:
-		return newError(0, "", "%s", Reason(err))
-	}
-	return nil
-}
+const aTime = "an RFC 3339 time, such as 2027-06-12T16:00:00+02:00"
 
-// Reason describes an error of package encoding/json in terms of the JSON, without Go's types and time layouts.
+var errTimeNotString = errors.New("a time must be a string with " + aTime)
+
+// Reason describes an error of [Strict] or of package encoding/json in terms of the JSON, without Go's types and time layouts.
 func Reason(err error) string {
-	const aTime = "an RFC 3339 time, such as 2027-06-12T16:00:00+02:00"
 	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return fmt.Sprintf("%s must be %s, not %.60s", cmp.Or(fieldName(kind), "the value"), wanted(kind.Type), kind.Value)
+		field := embeddedName.ReplaceAllString(kind.Field, "")
+		return fmt.Sprintf("%s must be %s, not %.60s", cmp.Or(field, "the value"), wanted(kind.Type), kind.Value)
 	}
 	if wrong, ok := errors.AsType[*time.ParseError](err); ok {
 		return fmt.Sprintf("%.60q is not %s", wrong.Value, aTime)
 	}
 	if strings.HasPrefix(err.Error(), "Time.Unmarshal") { // this error has no type of its own
-		return "a time must be a string with " + aTime
+		return errTimeNotString.Error()
 	}
 	return strings.TrimPrefix(err.Error(), "json: ")
 }
 
 // embeddedName matches the name of an embedded struct in a field path. JSON names begin with a small letter.
 var embeddedName = regexp.MustCompile(`\b[A-Z]\w*\.`)
-
-// fieldName returns the path of the field that err refers to, without the names of embedded structs.
-func fieldName(err *json.UnmarshalTypeError) string {
-	return embeddedName.ReplaceAllString(err.Field, "")
-}
 
 // wanted describes the JSON value that a Go type expects.
 func wanted(t reflect.Type) string {

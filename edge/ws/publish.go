@@ -3,8 +3,6 @@ package ws
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"io"
 	"strings"
 	"time"
 
@@ -14,7 +12,6 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
-	"github.com/wedsync/wedsync/edge/ws/internal/strictjson"
 )
 
 // clientSource is the prefix of the source of an event that a client published. The user follows it.
@@ -74,17 +71,17 @@ func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*pr
 
 // readPublication decodes strictly, so that a misspelled field is reported instead of ignored.
 func readPublication(data []byte) (Publication, *protocol.Error) {
-	p, err := strictjson.Decode[Publication](data)
-	var syntax *json.SyntaxError
+	var p Publication
+	err := input.Strict(data, &p)
 	switch {
 	case err == nil && p.Payload == nil:
 		return p, refusal(problem.PayloadNotObject, "data has no payload; it must be an object")
 	case err == nil:
 		return p, nil
-	case errors.As(err, &syntax), errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return p, refusal(problem.JSONMalformed, "data: "+err.Error())
-	default:
-		return p, refusal(problem.FieldInvalid, `data must be an object with "type", "payload" and optionally `+
-			`"id", "occurredAt", "correlationId", "traceparent", "weddingId": `+input.Reason(err))
 	}
+	if malformed := input.CheckJSON(data); malformed != nil {
+		return p, refusal(problem.JSONMalformed, "data: "+malformed.Error())
+	}
+	return p, refusal(problem.FieldInvalid, `data must be an object with "type", "payload" and optionally `+
+		`"id", "occurredAt", "correlationId", "traceparent", "weddingId": `+input.Reason(err))
 }
