@@ -238,7 +238,7 @@ func ExampleSystem_notifications() {
 	}
 	fmt.Println("told:", sim.Counts().Distinct)
 	p := must(e.system.Preview(ev, "whatsapp"))
-	fmt.Println(p.Mapping, p.Sends, p.Reason == routing.ReasonHeld)
+	fmt.Println(p.Mapping, p.Sends, p.Reason == routing.ReasonScheduled)
 	// Output:
 	// told: 2
 	// couple true false

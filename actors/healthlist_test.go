@@ -65,7 +65,7 @@ func TestHealthListsFetchOnlyWhatTheyNeed(t *testing.T) {
 	isDown := func(h event.Health) bool { return h.Integration == "down" && h.State == event.Open }
 	page := func() bool {
 		got := asker.HealthsOf(t.Context(), []string{"i1", "down", "missing"})
-		return len(got) == 2 && isDown(got[0]) && got[1].State == event.Healthy && got[1].Held == 1
+		return len(got) == 2 && isDown(got[0]) && got[1].State == event.Healthy && got[1].Scheduled == 1
 	}
 	active := 0
 	for _, size := range []int{4, 40} {

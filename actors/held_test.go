@@ -69,8 +69,8 @@ func TestDeliverWaitsForHeldDeliveries(t *testing.T) {
 	n.tell("a", 0)
 	n.stored(t, 1)
 	dawn := clock.now().Add(2 * time.Second)
-	n.health("wa", func(h event.Health) bool { return h.Held == 1 && h.HeldUntil.Equal(dawn) && h.Waiting == 0 })
-	n.awaitHealths("the held delivery", func(h event.Health) bool { return h.Held == 1 && h.HeldUntil.Equal(dawn) })
+	n.health("wa", func(h event.Health) bool { return h.Scheduled == 1 && h.NextDue.Equal(dawn) && h.Waiting == 0 })
+	n.awaitHealths("the held delivery", func(h event.Health) bool { return h.Scheduled == 1 && h.NextDue.Equal(dawn) })
 	for name, want := range map[string]float64{"wedsync_deliveries_held": 1, "wedsync_deliveries_held_until_seconds": float64(dawn.Unix())} {
 		testkit.EventuallyEqual(t, name, want, func() float64 { return gauge(t, metrics, name, "whatsapp") })
 	}

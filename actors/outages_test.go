@@ -114,7 +114,7 @@ func TestOwnersAreNotifiedOfOutages(t *testing.T) {
 	look("2027-06-13T06:57:00+02:00")
 	look("2027-06-13T06:59:58+02:00")
 	look("2027-06-13T06:59:59+02:00")
-	n.health("alice", func(h event.Health) bool { return h.Held == 1 })
+	n.health("alice", func(h event.Health) bool { return h.Scheduled == 1 })
 	if text := mails(1); !strings.Contains(text, "nimmt nichts mehr an") {
 		t.Errorf("by night told %s", text)
 	}

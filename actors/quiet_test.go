@@ -52,7 +52,9 @@ func TestQuietHoursHoldPendingDeliveries(t *testing.T) {
 	}
 	n.restart()
 	for range 2 { // the actor may send its first report before it has paused the lane for the quiet hours
-		n.health("wa", func(h event.Health) bool { return h.Held == count && h.HeldUntil.Equal(clock.now().Add(3*time.Second)) })
+		n.health("wa", func(h event.Health) bool {
+			return h.Scheduled == count && h.NextDue.Equal(clock.now().Add(3*time.Second))
+		})
 	}
 	clock.set(t, "2027-06-13T07:00:00+02:00")
 	var want []string
@@ -76,7 +78,7 @@ func TestParkLimitExcludesQuietHours(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := waitingByDay(t, 2, func(in *event.Integration) { in.Limits.ParkLimit = event.Duration(31 * time.Minute) }, func(*actors.Config) {})
 	told(t, sim, 1)
-	n.health("wa", func(h event.Health) bool { return h.Held == 1 && h.InFlight == 0 })
+	n.health("wa", func(h event.Health) bool { return h.Scheduled == 1 && h.InFlight == 0 })
 	clock.set(t, "2027-06-13T07:01:01+02:00")
 	if err := n.ResetBreaker(t.Context(), "wa"); err != nil { // wakes the actor, whose timer uses the real clock
 		t.Fatal(err)
@@ -103,7 +105,7 @@ func TestQuietHoursApplyAfterOutage(t *testing.T) {
 	if got := told(t, sim, 1)[before:]; !slices.Equal(got, []string{couple + " C: c1\nRoom: 3"}) {
 		t.Errorf("in the night told %q", got)
 	}
-	n.health("wa", func(h event.Health) bool { return h.State != event.Open && h.Held == 3 })
+	n.health("wa", func(h event.Health) bool { return h.State != event.Open && h.Scheduled == 3 })
 	clock.set(t, "2027-06-13T07:00:00+02:00")
 	if got := told(t, sim, 4)[before+1:]; !slices.Equal(got, []string{couple + " A: c1\nRoom: 0", couple + " A: c1\nRoom: 1", couple + " A: c1\nRoom: 2"}) {
 		t.Errorf("in the morning told %q", got)

@@ -227,7 +227,7 @@ func TestParkLimitCountsFromWhenItIsDue(t *testing.T) {
 	})
 	n.tell("a", 0)
 	p, err := n.Preview(&event.Event{ID: "e", Channel: "couple:updates:c", Type: "a", Payload: json.RawMessage(`{"coupleId":"c1"}`)}, "wa")
-	if err != nil || !p.Sends || p.Reason != routing.ReasonHeld || !strings.Contains(p.Detail, "until 2027-06-13T05:00:00Z") {
+	if err != nil || !p.Sends || p.Reason != routing.ReasonScheduled || !strings.Contains(p.Detail, "until 2027-06-13T05:00:00Z") {
 		t.Errorf("previewed as %+v, %v", p, err)
 	}
 	n.stored(t, 1)

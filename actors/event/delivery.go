@@ -35,12 +35,12 @@ type Delivery struct {
 	Basis         uint32            `json:"basis,omitempty"`         // a hash of what entitled its integration to it; zero if an earlier release has stored it
 	AcceptedAt    time.Time         `json:"acceptedAt"`              // when the event was accepted
 	RoutedAt      time.Time         `json:"routedAt"`                // when the delivery was created
-	NotBefore     time.Time         `json:"notBefore,omitzero"`      // the delivery is held until this time; zero if it is not held
+	NotBefore     time.Time         `json:"notBefore,omitzero"`      // the delivery is scheduled for this time; zero if it is due immediately
 	Quiet         *QuietHours       `json:"quiet,omitempty"`         // no attempt starts during these hours
 	Critical      bool              `json:"critical,omitempty"`      // bypasses quiet hours and digests
 	Urgent        bool              `json:"urgent,omitempty"`        // see Class
 	Bulk          bool              `json:"bulk,omitempty"`          // see Class
-	Heavy         bool              `json:"heavy,omitempty"`         // its event is heavy, or it was held by quiet hours or for a digest
+	Heavy         bool              `json:"heavy,omitempty"`         // its event is heavy, or it was scheduled because of quiet hours or a digest
 	Replay        int               `json:"replay,omitempty"`        // rises with each replay, late failure and resend
 	Run           string            `json:"run,omitempty"`           // ID of the backfill run that created it
 	Died          time.Time         `json:"died,omitzero"`           // for a replay: when the delivery first failed, if that counts against the SLO
@@ -54,7 +54,7 @@ type Delivery struct {
 	Contents      []Content         `json:"contents,omitempty"`      // the facts that it states; a digest can cover several weddings
 	Origin        *Origin           `json:"origin,omitempty"`        // for a delivery to another channel: the origin of the new event
 	Author        string            `json:"author,omitempty"`        // a hash of the supplier, couple or user who caused it; empty for the product, except in a loop
-	Paced         bool              `json:"paced,omitempty"`         // it is held for a digest because its author has sent too many in a row
+	Paced         bool              `json:"paced,omitempty"`         // it is scheduled for a digest because its author has sent too many in a row
 	News          *News             `json:"news,omitempty"`          // set if an update or a reminder counts toward the SLO, or the event has Waited
 	OtherWeddings []string          `json:"otherWeddings,omitempty"` // of a joined message: the IDs of its weddings other than WeddingID, each once
 	DigestID      string            `json:"-"`                       // ID of the delivery that has replaced it with a digest

@@ -43,10 +43,10 @@ type Health struct {
 	SuccessRate float64   `json:"successRate"` // over Attempts and Unsent; 1 if there were none
 	Waiting     int       `json:"waiting"`     // pending deliveries in memory
 	Parked      uint64    `json:"parked"`      // pending deliveries parked in the log; the oldest may also be in memory
-	Queued      uint64    `json:"queued"`      // all pending deliveries, each counted once, except held ones
+	Queued      uint64    `json:"queued"`      // all pending deliveries, each counted once, except scheduled ones
 	InFlight    int       `json:"inFlight"`
-	Held        uint64    `json:"held"`                // held by quiet hours or a digest; those pending before quiet hours began are also in the counts above
-	HeldUntil   time.Time `json:"heldUntil,omitzero"`  // when the next held delivery is due
+	Scheduled   uint64    `json:"held"`                // not due yet, because of quiet hours or a digest; those pending before quiet hours began are also in the counts above
+	NextDue     time.Time `json:"heldUntil,omitzero"`  // when the next scheduled delivery is due
 	NextProbe   time.Time `json:"nextProbe,omitzero"`  // set while the circuit breaker is open; zero while a probe is in flight
 	LastProbe   *Probe    `json:"lastProbe,omitempty"` // nil if not probed yet, or if the vendor has no health probe
 	Inbox       *Inbox    `json:"inbox,omitempty"`     // status of recent webhooks; nil if there were none
@@ -78,15 +78,15 @@ type Health struct {
 type SharedHealth struct {
 	Addresses    int       `json:"addresses"` // the number of those integrations
 	Pending      uint64    `json:"pending"`
-	Held         uint64    `json:"held"`
+	Scheduled    uint64    `json:"held"`
 	WaitingSince time.Time `json:"waitingSince,omitzero"`
 }
 
-// WithShared returns a copy whose pending and held deliveries include those of the integrations that share the account.
+// WithShared returns a copy whose pending and scheduled deliveries include those of the integrations that share the account.
 func (h *Health) WithShared() Health {
 	all := *h
 	all.Queued = h.InLine() + h.Shared.Pending
-	all.Held += h.Shared.Held
+	all.Scheduled += h.Shared.Scheduled
 	if at := h.Shared.WaitingSince; !at.IsZero() && (h.WaitingSince.IsZero() || at.Before(h.WaitingSince)) {
 		all.WaitingSince = at
 	}
@@ -104,14 +104,14 @@ type HealthChange struct {
 	At          time.Time `json:"at"`
 }
 
-// AddHeld adds count held deliveries, the first of which is due at until.
-func (h *Health) AddHeld(count uint64, until time.Time) {
+// AddScheduled adds count scheduled deliveries, the first of which is due at until.
+func (h *Health) AddScheduled(count uint64, until time.Time) {
 	if count == 0 {
 		return
 	}
-	h.Held += count
-	if h.HeldUntil.IsZero() || until.Before(h.HeldUntil) {
-		h.HeldUntil = until.UTC()
+	h.Scheduled += count
+	if h.NextDue.IsZero() || until.Before(h.NextDue) {
+		h.NextDue = until.UTC()
 	}
 }
 
@@ -125,6 +125,6 @@ type Probe struct {
 	Duration Duration  `json:"duration"`
 }
 
-// InLine returns the number of pending deliveries, except held ones. It also works for reports from earlier
+// InLine returns the number of pending deliveries, except scheduled ones. It also works for reports from earlier
 // releases, which do not set Queued.
 func (h *Health) InLine() uint64 { return max(h.Queued, h.Parked, uint64(max(h.Waiting, 0))) }

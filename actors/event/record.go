@@ -56,7 +56,7 @@ type DeliveryRecord struct {
 	TraceParent string    `json:"traceparent,omitempty"` // of the last attempt
 	AcceptedAt  time.Time `json:"acceptedAt"`
 	RoutedAt    time.Time `json:"routedAt"`
-	NotBefore   time.Time `json:"notBefore,omitzero"`   // set if quiet hours or a digest held the delivery
+	NotBefore   time.Time `json:"notBefore,omitzero"`   // set if the delivery was scheduled because of quiet hours or a digest
 	PausedUntil time.Time `json:"pausedUntil,omitzero"` // if an admin's pause delayed the delivery: when the pause or the delivery ended
 	Died        time.Time `json:"died,omitzero"`        // see Delivery.Died
 	Attempts    []Attempt `json:"attempts,omitempty"`   // attempts that no earlier record contains

@@ -39,7 +39,7 @@ const (
 	WeddingUpdate     = "wedding.update"      // on a RemindersChannel; see WeddingSummary.Occasion
 )
 
-// ParticipantChanged is the type of the events on a PlannerChannel with which a product mirrors the participants' states.
+// ParticipantChanged is the type of the events on a PlannerChannel that report the participants' states to a product.
 // They are published only if a mapping names this type, and only such mappings take them.
 const ParticipantChanged = "wedding.participant_changed"
 

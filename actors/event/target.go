@@ -16,7 +16,7 @@ type Target struct {
 	// Recipients lists addresses in the vendor's format: an E.164 number, an email address or a Slack channel.
 	// Each gets its own delivery. If it is empty, the integration's settings name the recipient.
 	Recipients []string `json:"recipients,omitempty"`
-	// QuietHours is a daily period in which nothing is sent. Deliveries are held until it ends.
+	// QuietHours is a daily period in which nothing is sent. Deliveries are scheduled for its end.
 	QuietHours *QuietHours `json:"quietHours,omitempty"`
 	// Digest combines the events within a time window into one message.
 	Digest *Digest `json:"digest,omitempty"`

@@ -201,9 +201,9 @@ func TestWireFormat(t *testing.T) {
 		},
 		healthJSON: event.Health{
 			Integration: "slack-1", Vendor: "slack", State: event.Open, Reason: "r", LastError: "e", LastErrorAt: accepted,
-			SuccessRate: 0.5, Waiting: 1, Parked: 2, Queued: 5, InFlight: 3, Held: 4, HeldUntil: accepted, NextProbe: accepted,
+			SuccessRate: 0.5, Waiting: 1, Parked: 2, Queued: 5, InFlight: 3, Scheduled: 4, NextDue: accepted, NextProbe: accepted,
 			LastProbe: &event.Probe{At: accepted, OK: true, Reason: "r", Duration: event.Duration(time.Second)}, Since: accepted, Late: 6, Behind: true, WaitingSince: accepted, Attempts: 7, Unsent: 8,
-			Refusals: 13, StoppedBy: "office", Unreviewed: 14, Shared: event.SharedHealth{Addresses: 9, Pending: 10, Held: 11, WaitingSince: accepted}, Condition: event.ConditionRefused, DeadLetters: 12,
+			Refusals: 13, StoppedBy: "office", Unreviewed: 14, Shared: event.SharedHealth{Addresses: 9, Pending: 10, Scheduled: 11, WaitingSince: accepted}, Condition: event.ConditionRefused, DeadLetters: 12,
 			Inbox: &event.Inbox{TakenAt: accepted, Taken: "booking.updated", Refused: []event.Refusal{{At: accepted, Code: "c", Detail: "d", Verified: true}}},
 		},
 	} {

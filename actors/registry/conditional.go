@@ -36,11 +36,11 @@ func (c Conditional) DeleteMapping(ctx context.Context, id string) error {
 
 // Delete is like [Registry.Delete], but removes the secrets last, so that an integration that stays keeps them.
 func (c Conditional) Delete(ctx context.Context, id string) error {
-	key, held := integrationPrefix+id, c.r.Secrets.snapshot(id)
-	if held.entry == nil {
+	key, was := integrationPrefix+id, c.r.Secrets.snapshot(id)
+	if was.entry == nil {
 		return fmt.Errorf("%s: %w", key, ErrNotFound)
 	}
-	if !c.matches(held.entry.Revision) {
+	if !c.matches(was.entry.Revision) {
 		return fmt.Errorf("%s: %w", key, ErrChanged)
 	}
 	if err := c.r.disconnect(ctx, id); err != nil {
@@ -67,14 +67,14 @@ func (c Conditional) remove(ctx context.Context, key recordKey) error {
 
 // removeOrphaned removes the secrets and tokens of an integration that does not exist.
 func (v *SecretStore) removeOrphaned(ctx context.Context, id string) error {
-	key, held := integrationPrefix+id, v.snapshot(id)
+	key, was := integrationPrefix+id, v.snapshot(id)
 	if v.r.isStored(recordKey{configBucket, key}) {
 		return nil
 	}
-	if err := v.r.grants.remove(ctx, id); err != nil || held.revision == 0 {
+	if err := v.r.grants.remove(ctx, id); err != nil || was.revision == 0 {
 		return err
 	}
-	err := v.r.removeAt(ctx, recordKey{secretsBucket, key}, held.revision)
+	err := v.r.removeAt(ctx, recordKey{secretsBucket, key}, was.revision)
 	if errors.Is(err, ErrNotFound) || errors.Is(err, ErrConflict) { // another request has removed or replaced them
 		return nil
 	}

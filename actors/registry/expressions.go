@@ -158,8 +158,9 @@ func (o *evaluation) evalCondition(ev *event.Event, f *expression.Facts, vars ma
 	}
 	values["vars"], o.values = captured, values
 	if o.expressions.when != nil {
-		holds, err := o.expressions.when.Holds(values)
-		if o.conditionFalse = !holds && err == nil; err != nil {
+		isTrue, err := o.expressions.when.IsTrue(values)
+		o.conditionFalse = !isTrue && err == nil
+		if err != nil {
 			o.err = o.expressions.fail("when", err)
 		}
 	}

@@ -170,12 +170,12 @@ func grantKey(account string) recordKey {
 
 // get returns an account's record and its revision, which is 0 if the record is not stored.
 func (g *grantStore) get(account string) (*grant.Record, uint64, error) {
-	record, held := &grant.Record{}, g.r.Secrets.snapshot(account+grantSuffix)
-	secrets, err := g.r.config.Sealer.Open(account+grantSuffix, held.sealed)
+	record, was := &grant.Record{}, g.r.Secrets.snapshot(account+grantSuffix)
+	secrets, err := g.r.config.Sealer.Open(account+grantSuffix, was.sealed)
 	if len(secrets) > 0 {
 		err = json.Unmarshal([]byte(secrets.Current(grantField).Reveal()), record)
 	}
-	return record, held.revision, err
+	return record, was.revision, err
 }
 
 // swap replaces a revision of an account's record. It waits until this node has applied this write, or the conflicting one.

@@ -57,9 +57,9 @@ func (r *Registry) check(in *event.Integration) error {
 	if err := checkIntegration(*in); err != nil {
 		return err
 	}
-	held := r.Secrets.snapshot(in.ID)
-	if held.entry != nil && held.entry.Integration.Vendor != in.Vendor {
-		return fmt.Errorf("vendor: cannot be changed from %s; delete the integration first, or use another id", held.entry.Integration.Vendor)
+	was := r.Secrets.snapshot(in.ID)
+	if was.entry != nil && was.entry.Integration.Vendor != in.Vendor {
+		return fmt.Errorf("vendor: cannot be changed from %s; delete the integration first, or use another id", was.entry.Integration.Vendor)
 	}
 	if err := r.checkAccount(in); err != nil {
 		return err
@@ -68,7 +68,7 @@ func (r *Registry) check(in *event.Integration) error {
 		return r.Draft(*in).settingsProblems(a)
 	}
 	// Secrets that cannot be decrypted do not make the settings invalid.
-	secrets, _ := r.config.Sealer.Open(in.ID, held.sealed)
+	secrets, _ := r.config.Sealer.Open(in.ID, was.sealed)
 	return settingsProblems(a, *in, secrets)
 }
 

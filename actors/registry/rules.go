@@ -96,8 +96,8 @@ func (m Match) When(eventType string) string {
 	return strings.Join(all, ", ")
 }
 
-// Held returns the time until which an event routed now is held, or the zero time if it is not held.
-func (m Match) Held(eventType string, now time.Time) time.Time {
+// ScheduledFor returns the time for which an event routed now is scheduled, or the zero time if it is due immediately.
+func (m Match) ScheduledFor(eventType string, now time.Time) time.Time {
 	until := now
 	if m.Digests(eventType) {
 		until = now.Add(m.rules.window)

@@ -15,7 +15,7 @@ import (
 const (
 	ReasonNoMapping = "no_mapping"      // no mapping routes the event to the integration
 	ReasonCondition = "condition_false" // the conditions of all matching mappings are false
-	ReasonHeld      = "held"            // the delivery is held for quiet hours or a digest
+	ReasonScheduled = "held"            // the delivery waits for the end of quiet hours, or for a digest
 )
 
 // Preview describes the delivery that an event would produce for one integration.
@@ -95,8 +95,8 @@ func (r *Router) preview(p *Preview, match registry.Match, ev *event.Event) erro
 		return err
 	}
 	p.Sends = true
-	if until := match.Held(ev.Type, now); !until.IsZero() {
-		p.Reason, p.Detail = ReasonHeld, "the delivery would be held until "+until.Format(time.RFC3339)+" by the quiet hours or digest of the mapping's target"
+	if until := match.ScheduledFor(ev.Type, now); !until.IsZero() {
+		p.Reason, p.Detail = ReasonScheduled, "the delivery would be held until "+until.Format(time.RFC3339)+" by the quiet hours or digest of the mapping's target"
 	}
 	if pause := entry.Integration.Paused; pause != nil {
 		p.Reason, p.Detail = "integration_paused", "the delivery would stay pending because the integration is paused: "+pause.Reason

@@ -124,9 +124,9 @@ func (d *Directory) Unrouted() (oldest []*event.Event) {
 	return oldest
 }
 
-// Held counts the held deliveries in this node's shards, without asking the log. If ids is not nil, it counts only
+// Scheduled counts the scheduled deliveries in this node's shards, without asking the log. If ids is not nil, it counts only
 // the deliveries to these integrations.
-func (d *Directory) Held(ids []string) map[string]journal.HeldCount {
+func (d *Directory) Scheduled(ids []string) map[string]journal.HeldCount {
 	counts := map[string]journal.HeldCount{}
 	for i := range d.entries {
 		if queue := d.entries[i].Queue.Load(); queue != nil {

@@ -54,7 +54,7 @@ type waitingDelivery struct {
 func newWaitingDelivery(p *incidents.Pending) waitingDelivery {
 	return waitingDelivery{
 		ID: p.ID, Integration: p.Integration, Vendor: p.Vendor, EventID: p.EventID, EventSeq: p.EventSeq, EventType: p.EventType, Channel: p.Channel,
-		AcceptedAt: p.AcceptedAt, HeldUntil: p.HeldUntil, WeddingID: p.WeddingID, seq: p.Seq, recipient: p.Recipient,
+		AcceptedAt: p.AcceptedAt, HeldUntil: p.NotBefore, WeddingID: p.WeddingID, seq: p.Seq, recipient: p.Recipient,
 	}
 }
 

@@ -164,7 +164,7 @@ func (p *Portal) changeContact(v *visit, one contacts.Subscription) (http.Handle
 	if err := v.applyPreferences(one.Integration, one.Preferences); err != nil {
 		return nil, err
 	}
-	if before.Holds() && one.Holds() {
+	if before.Defers() && one.Defers() {
 		return redirect(notifyPath, "held"), nil
 	}
 	return redirect(notifyPath, "saved"), nil

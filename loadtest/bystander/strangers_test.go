@@ -230,7 +230,7 @@ func (s *stage) endQuietHours(n notes) trouble {
 	s.route(ids, &event.QuietHours{From: now.Add(-time.Hour).Format("15:04"), To: now.Add(time.Hour).Format("15:04"), TimeZone: "UTC"})
 	s.publish(s.stranger, n)
 	for _, id := range ids {
-		s.await("the mails to be held", func() bool { return s.health(id).Held == uint64(n.count) })
+		s.await("the mails to be held", func() bool { return s.health(id).Scheduled == uint64(n.count) })
 	}
 	s.route(ids, nil)
 	return trouble{backlog: n.count * len(ids)}

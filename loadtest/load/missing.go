@@ -47,7 +47,7 @@ func (r *run) readBacklog(ctx context.Context) map[string]int {
 	})
 	backlog := map[string]int{}
 	for i, h := range health {
-		backlog[ids[i]] = unrouted + h.InFlight + int(h.Queued+h.Held)
+		backlog[ids[i]] = unrouted + h.InFlight + int(h.Queued+h.Scheduled)
 	}
 	return backlog
 }

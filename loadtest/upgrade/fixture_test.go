@@ -163,11 +163,11 @@ func (s *fixture) store(ctx context.Context) {
 		return h.Parked > 0 && (h.Waiting+int(h.Parked) == all || h.Queued == all) // #nosec G115 -- few
 	})
 	s.publish(ctx, "held:night", "timeline.updated", "night-1")
-	s.health(ctx, couple, func(h event.Health) bool { return h.Held == 1 })
+	s.health(ctx, couple, func(h event.Health) bool { return h.Scheduled == 1 })
 	for n, kind := range []string{"timeline.updated", "timeline.updated", "guest_count.changed"} {
 		s.publish(ctx, "held:digest", kind, eventID("digest", n))
 	}
-	s.health(ctx, office, func(h event.Health) bool { return h.Held == 3 || len(s.sims.Slack.Received()) > 0 })
+	s.health(ctx, office, func(h event.Health) bool { return h.Scheduled == 3 || len(s.sims.Slack.Received()) > 0 })
 }
 
 func eventID(prefix string, n int) string { return fmt.Sprintf("%s-%03d", prefix, n) }

@@ -51,7 +51,7 @@ func testStoredData(t *testing.T, clickhouse string, end func(context.Context, *
 	s.begin(current, "--clickhouse", "embedded")
 	s.ready(ctx)
 	s.checkResponses(ctx, before)
-	s.health(ctx, couple, func(h event.Health) bool { return h.Held == held.Held && h.HeldUntil.Equal(held.HeldUntil) })
+	s.health(ctx, couple, func(h event.Health) bool { return h.Scheduled == held.Scheduled && h.NextDue.Equal(held.NextDue) })
 	s.checkWeddings(ctx)
 	s.checkAnswers(ctx)
 	s.checkKey(ctx)

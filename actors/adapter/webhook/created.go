@@ -220,7 +220,7 @@ func (c *genericConn) lookUp(ctx context.Context, w *record.Wedding, now time.Ti
 func (l *lookup) checkEmpty(a *event.Answer) error {
 	values := expression.ResponseValues(a.Status, a.Body)
 	if l.success != nil {
-		if holds, _ := l.success.Holds(values); !holds { // a condition that cannot be evaluated does not hold
+		if isTrue, _ := l.success.IsTrue(values); !isTrue { // a condition that cannot be evaluated is false
 			return errors.New("its response does not meet the condition for success")
 		}
 		return nil

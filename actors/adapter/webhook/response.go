@@ -59,10 +59,10 @@ func (c *genericConn) write(ctx context.Context, call *event.Call, now time.Time
 	case a.Err != nil:
 		return failed(a, contract.KindRetry, reasonUnexpected, "the response is incomplete: ")
 	}
-	switch holds, err := c.success.Holds(expression.ResponseValues(a.Status, a.Body)); {
+	switch isTrue, err := c.success.IsTrue(expression.ResponseValues(a.Status, a.Body)); {
 	case err != nil:
 		return failed(a, contract.KindDead, event.ReasonExpression, "settings.success: "+err.Error()+"; the response is ")
-	case !holds:
+	case !isTrue:
 		return failed(a, contract.KindDead, reasonRefused, "")
 	}
 	return a

@@ -11,7 +11,7 @@
 //	Offered ────────> Received ──────────────> Waiting ─────────> Sending ──────> Ending
 //	                     │                      ^  │ ^   Postpone   │  │  rejected  │
 //	 backlog, no room,   │                      │  │ └──────────────┘  │            │ the dead letter
-//	 or the lane is held v       read in order  │  │                   │ delivered  │ is stored
+//	 or a scheduled lane v       read in order  │  │                   │ delivered  │ is stored
 //	                   Stored ──────────────────┘  │ duplicate         v            │
 //	                                               └──────────────> Finished <──────┘
 //	                                                                   │ recorded

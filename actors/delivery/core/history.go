@@ -17,7 +17,7 @@ type history struct {
 	lanes collect.Recent[string, laneOffsets]
 }
 
-// laneOffsets is the progress of a lane. Critical deliveries have their own offset, because they pass held deliveries.
+// laneOffsets is the progress of a lane. Critical deliveries have their own offset, because they pass scheduled deliveries.
 type laneOffsets struct{ ordinary, critical offset }
 
 type offset struct {

@@ -16,8 +16,8 @@ type InboxConfig struct {
 	ID            uint64 // not 0, and different for every Inbox of the integration
 	Capacity      int    // number of deliveries that may be in the lanes
 	CapacityBytes int    // offers may exceed Capacity while the lanes' total size is below this
-	// HoldKey returns the key under which the log lists a delivery's lane if it has held deliveries.
-	HoldKey func(*event.Delivery) string
+	// ScheduleKey returns the key under which the log lists a delivery's lane if it has scheduled deliveries.
+	ScheduleKey func(*event.Delivery) string
 	// Quiet returns the end of a delivery's current quiet hours, or the zero time if it may be sent.
 	Quiet func(d *event.Delivery, now time.Time) time.Time
 	// Reserve reserves room in the queue for an offer that enters its lane, in case it is spilled. If it returns false,
@@ -47,12 +47,12 @@ type Inbox struct {
 	ranks   turns.ByRank[int] // number of pending tasks in memory
 
 	// Offers (receive.go).
-	sessions map[int]*session // by shard
-	received []*Task          // not examined yet
-	deferred []*Task          // examined, and to be stored
-	blocked  map[string]bool  // lanes with a deferred task
-	volatile []*Task          // offers that entered their lanes, and are neither stored nor released
-	held     map[string]bool  // by HoldKey; includes all lanes that have held deliveries
+	sessions  map[int]*session // by shard
+	received  []*Task          // not examined yet
+	deferred  []*Task          // examined, and to be stored
+	blocked   map[string]bool  // lanes with a deferred task
+	volatile  []*Task          // offers that entered their lanes, and are neither stored nor released
+	scheduled map[string]bool  // by ScheduleKey; includes all lanes that have scheduled deliveries
 
 	deferredBytes int
 
@@ -84,7 +84,7 @@ type Inbox struct {
 
 // NewInbox returns an Inbox that knows nothing about the log yet. Its first Sync looks at the log.
 func NewInbox(cfg InboxConfig) *Inbox {
-	in := &Inbox{cfg: cfg, sessions: map[int]*session{}, blocked: map[string]bool{}, held: map[string]bool{}}
+	in := &Inbox{cfg: cfg, sessions: map[int]*session{}, blocked: map[string]bool{}, scheduled: map[string]bool{}}
 	in.queue.loaded = map[uint64]*Task{}
 	in.looks.wanted = 1
 	return in
@@ -114,7 +114,7 @@ func (in *Inbox) Drained() bool {
 // successor may start on standby.
 func (in *Inbox) Acknowledged() bool { return len(in.received)+len(in.deferred)+len(in.volatile) == 0 }
 
-// Idle reports whether the integration has no pending deliveries, except held ones.
+// Idle reports whether the integration has no pending deliveries, except scheduled ones.
 func (in *Inbox) Idle() bool {
 	queueRead := !in.queue.backlog && !in.mustRead()
 	return in.Drained() && in.Len() == 0 && queueRead

@@ -21,7 +21,7 @@ type harness struct {
 
 func newHarness(saved core.Retries) *harness {
 	h := &harness{now: start(), Inbox: core.NewInbox(core.InboxConfig{
-		ID: 1, Capacity: 16, CapacityBytes: 1 << 20, HoldKey: (*event.Delivery).Lane,
+		ID: 1, Capacity: 16, CapacityBytes: 1 << 20, ScheduleKey: (*event.Delivery).Lane,
 		Quiet: func(*event.Delivery, time.Time) time.Time { return time.Time{} },
 	})}
 	h.step(core.Restore{Retries: saved})

@@ -111,13 +111,13 @@ func (in *Inbox) admit() {
 	}
 }
 
-// mustLineUp reports whether a task is not due yet, or may have to wait for held deliveries of its lane.
+// mustLineUp reports whether a task is not due yet, or may have to wait for scheduled deliveries of its lane.
 func (in *Inbox) mustLineUp(t *Task) bool {
 	d := t.Delivery
 	if !d.NotBefore.IsZero() {
 		return true
 	}
-	return !d.Critical && len(in.held) > 0 && in.held[in.cfg.HoldKey(d)]
+	return !d.Critical && len(in.scheduled) > 0 && in.scheduled[in.cfg.ScheduleKey(d)]
 }
 
 func (in *Inbox) hasRoom() bool {

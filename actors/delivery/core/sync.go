@@ -20,7 +20,7 @@ type Sync struct {
 	Durable bool
 	// Retries, unless it is nil, replaces the saved retry state.
 	Retries *Retries
-	// Look asks for the lanes that have held deliveries.
+	// Look asks for the lanes that have scheduled deliveries.
 	Look bool
 	// Store lists deliveries to write. If one is not written, no later one of its lane may be written.
 	Store []Write
@@ -39,15 +39,15 @@ type Sync struct {
 type Write struct {
 	Delivery *event.Delivery
 	Number   uint64 // unique within the Inbox, so that a retry of the write can be recognized
-	Spill    bool   // the delivery stays in its lane, so it must not be refused or held
-	LineUp   bool   // it must be held if it is not due, or if its lane has held deliveries
+	Spill    bool   // the delivery stays in its lane, so it must not be refused or scheduled
+	LineUp   bool   // it must be scheduled if it is not due, or if its lane has scheduled deliveries
 }
 
 // Placement is the result of a Write.
 type Placement struct {
-	Done     bool   // the delivery is stored, or was finished instead
-	Position uint64 // in the queue; 0 if the delivery is held or finished
-	Held     bool
+	Done      bool   // the delivery is stored, or was finished instead
+	Position  uint64 // in the queue; 0 if the delivery is scheduled or finished
+	Scheduled bool
 }
 
 // Entry is a delivery in the queue.
@@ -68,11 +68,11 @@ type Page struct {
 type (
 	// Synced is the result of a Sync.
 	Synced struct {
-		Held    []string          // keys of the lanes that have held deliveries
-		Stored  []Placement       // for each Write
-		Fetched []*event.Delivery // for each position; nil if the entry is gone
-		Page    Page
-		Scan    Scan
+		Scheduled []string          // keys of the lanes that have scheduled deliveries
+		Stored    []Placement       // for each Write
+		Fetched   []*event.Delivery // for each position; nil if the entry is gone
+		Page      Page
+		Scan      Scan
 		// Standby may be set in the first Synced. It means that the previous Inbox is still finishing its calls. This
 		// Inbox then only adds to the queue, until it gets a Restore.
 		Standby bool
@@ -346,9 +346,9 @@ func (m Synced) apply(in *Inbox) {
 	}
 	if s.Look {
 		in.looks.done = s.look
-		clear(in.held)
-		for _, key := range m.Held {
-			in.held[key] = true
+		clear(in.scheduled)
+		for _, key := range m.Scheduled {
+			in.scheduled[key] = true
 		}
 	}
 	in.acknowledge(append(s.recorded, in.placed(s, m.Stored)...))
@@ -382,10 +382,10 @@ func (in *Inbox) placed(s *syncState, results []Placement) (done []*Task) {
 			t.position, in.queue.loaded[p.Position] = p.Position, t
 		}
 		switch {
-		case p.Held:
-			in.held[in.cfg.HoldKey(w.Delivery)] = true
-		case w.LineUp && p.Position != 0: // the lane has no held deliveries any more
-			delete(in.held, in.cfg.HoldKey(w.Delivery))
+		case p.Scheduled:
+			in.scheduled[in.cfg.ScheduleKey(w.Delivery)] = true
+		case w.LineUp && p.Position != 0: // the lane has no scheduled deliveries any more
+			delete(in.scheduled, in.cfg.ScheduleKey(w.Delivery))
 		}
 	}
 	return done

@@ -14,7 +14,7 @@ type State uint8
 const (
 	Offered  State = iota // in the Offers, until the Inbox acknowledges it
 	Received              // in the Inbox, which has yet to put it into its lane or store it
-	Stored                // only in the log: in the queue, or held until it is due
+	Stored                // only in the log: in the queue, or scheduled for later
 	Waiting               // in its lane
 	Sending               // at the head of its lane, with an attempt in progress
 	Ending                // failed permanently; its dead letter is being stored

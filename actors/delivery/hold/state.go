@@ -50,7 +50,7 @@ type State struct {
 // Delivery is the part of a State that concerns one delivery.
 type Delivery struct {
 	Unreviewed   bool      // its wedding awaits a review after a restore
-	NotBefore    time.Time // it is held in the log until this time
+	NotBefore    time.Time // it is scheduled for this time
 	QuietUntil   time.Time
 	LimitedUntil time.Time // its recipient's rate limit allows no call before this time
 	Refusal      string    // the vendor's words, if it has refused the delivery without blaming the account or the address

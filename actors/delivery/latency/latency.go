@@ -19,10 +19,10 @@ type Excuses struct {
 	pauses   map[string]adminPause // the latest of each, by their IDs
 }
 
-// quietHours are parsed quiet hours, and the end of the last period in which they held a delivery.
+// quietHours are parsed quiet hours, and the end of the last period in which they delayed a delivery.
 type quietHours struct {
 	delivery.Quiet
-	held time.Time
+	ended time.Time
 }
 
 // adminPause is when an admin's pause began, and when the one before it ended.
@@ -53,7 +53,7 @@ func (e *Excuses) QuietUntil(d *event.Delivery, now time.Time) time.Time {
 func (e *Excuses) HoldQuiet(d *event.Delivery, now time.Time) time.Time {
 	until := e.QuietUntil(d, now)
 	if !until.IsZero() {
-		e.hours(d).held = until
+		e.hours(d).ended = until
 	}
 	return until
 }
@@ -61,8 +61,8 @@ func (e *Excuses) HoldQuiet(d *event.Delivery, now time.Time) time.Time {
 // Record returns a record for a delivery, whose latency excludes the excused delays.
 func (e *Excuses) Record(d *event.Delivery, now time.Time) *event.DeliveryRecord {
 	r := event.RecordOf(d)
-	if q := e.hours(d); q != nil && d.Due().Before(q.held) && q.Outside(e.unpausedSince(d, now), q.held) <= analytics.LatencyLimit {
-		r.NotBefore = q.held
+	if q := e.hours(d); q != nil && d.Due().Before(q.ended) && q.Outside(e.unpausedSince(d, now), q.ended) <= analytics.LatencyLimit {
+		r.NotBefore = q.ended
 	}
 	r.PausedUntil = e.pausedUntil(r.AcceptedAt, r.CountsFrom(), now)
 	return r

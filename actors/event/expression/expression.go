@@ -71,8 +71,8 @@ func Condition(source string, names Names) (*Expression, error) {
 	return e, nil
 }
 
-// Holds evaluates a condition. A nil result, such as a missing field, counts as false. Errors are of type *Error.
-func (e *Expression) Holds(values Values) (bool, error) {
+// IsTrue evaluates a condition. A nil result, such as a missing field, counts as false. Errors are of type *Error.
+func (e *Expression) IsTrue(values Values) (bool, error) {
 	out, err := e.run(values)
 	holds, ok := out.(bool)
 	if !ok && out != nil {

@@ -18,7 +18,7 @@ func UnmappedVars() map[string]string { return map[string]string{unmappedVar: "t
 // Unmapped reports whether d was requested without a mapping.
 func Unmapped(d *event.Delivery) bool { return d.Vars[unmappedVar] != "" }
 
-// These variables name the route that takes a wedding's own message to a system, or whose quiet hours hold it.
+// These variables name the route that takes a wedding's own message to a system, or whose quiet hours delay it.
 const (
 	channelVar = "!channel"
 	typeVar    = "!type"

@@ -24,7 +24,7 @@ func (s *Service) addUsers(h *event.Health, found *surveyResult) {
 	for _, id := range users {
 		user := found.live[id]
 		h.Shared.Pending += user.InLine()
-		h.Shared.Held += user.Held + found.held[id].Count
+		h.Shared.Scheduled += user.Scheduled + found.scheduled[id].Count
 		h.Shared.WaitingSince = times.Earlier(h.Shared.WaitingSince, user.WaitingSince)
 		if user.Attempts > 0 {
 			succeeded := h.SuccessRate*float64(h.Attempts) + user.SuccessRate*float64(user.Attempts)

@@ -22,7 +22,7 @@ type Actors interface {
 // Shards describes the shards. *tree.Directory implements it, and documents the methods.
 type Shards interface {
 	AssignedNode(id string) string
-	Held(ids []string) map[string]journal.HeldCount
+	Scheduled(ids []string) map[string]journal.HeldCount
 }
 
 // Service reports the health of integrations on all nodes. Its methods may be called concurrently.
@@ -52,14 +52,14 @@ func New(common *deps.Common, actors Actors, shards Shards, breakers *circuits.S
 	}
 }
 
-// Health returns the health of an integration, including its held deliveries and recent webhooks.
+// Health returns the health of an integration, including its scheduled deliveries and recent webhooks.
 func (s *Service) Health(ctx context.Context, id string) (event.Health, error) {
 	h, err := s.actors.Health(ctx, id)
 	if err != nil {
 		return event.Health{}, err
 	}
-	held := s.HeldCounts(ctx, id)[id]
-	h.AddHeld(held.Count, held.Next)
+	scheduled := s.ScheduledCounts(ctx, id)[id]
+	h.AddScheduled(scheduled.Count, scheduled.Next)
 	if users := s.Registry.AccountUsers(id); len(users) > 0 {
 		s.addUsers(&h, s.surveyOf(ctx, users))
 	}

@@ -16,9 +16,9 @@ import (
 const vendorSample = 2
 
 // Healths returns the health of every integration on all nodes, sorted by ID. An integration is Unknown if its node
-// or actor does not respond in time, and Idle if it has no actor. The counts of held deliveries may lag by a moment.
+// or actor does not respond in time, and Idle if it has no actor. The counts of scheduled deliveries may lag by a moment.
 func (s *Service) Healths(ctx context.Context) []event.Health {
-	return s.withUnsent(ctx, s.listHealths(ctx, s.survey(ctx, healthsRequest{Held: true}), s.Registry.Integrations()))
+	return s.withUnsent(ctx, s.listHealths(ctx, s.survey(ctx, healthsRequest{Scheduled: true}), s.Registry.Integrations()))
 }
 
 // HealthsOf is like Healths, for the given integrations. It asks only their actors, and ignores unknown IDs.
@@ -29,9 +29,9 @@ func (s *Service) HealthsOf(ctx context.Context, ids []string) []event.Health {
 	return s.withUnsent(ctx, s.listHealths(ctx, s.surveyOf(ctx, s.withUsers(ids)), s.lookUp(ids)))
 }
 
-// surveyOf returns the reports and the held deliveries of at least the given integrations.
+// surveyOf returns the reports and the scheduled deliveries of at least the given integrations.
 func (s *Service) surveyOf(ctx context.Context, ids []string) *surveyResult {
-	r := healthsRequest{Held: true}
+	r := healthsRequest{Scheduled: true}
 	if len(ids) <= 2*healthsPage { // more might not fit in a request
 		r.IDs = ids
 	}
@@ -39,7 +39,7 @@ func (s *Service) surveyOf(ctx context.Context, ids []string) *surveyResult {
 }
 
 // NotableHealths is like Healths, but leaves out most integrations that are idle, or healthy without late deliveries.
-// For each vendor it keeps at least two, and a healthy one if there is any. It does not count held or unsent
+// For each vendor it keeps at least two, and a healthy one if there is any. It does not count scheduled or unsent
 // deliveries.
 func (s *Service) NotableHealths(ctx context.Context) []event.Health {
 	found := s.survey(ctx, healthsRequest{Notable: true})
@@ -63,8 +63,8 @@ func (s *Service) lookUp(ids []string) []event.Integration {
 func (s *Service) listHealths(ctx context.Context, found *surveyResult, all []event.Integration) []event.Health {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // a log without a leader does not respond; report the rest anyway
 	defer cancel()
-	if found.lacksHeld {
-		found.held = s.HeldCounts(ctx, "")
+	if found.lacksScheduled {
+		found.scheduled = s.ScheduledCounts(ctx, "")
 	}
 	if err := s.inboxCache.Update(ctx); err != nil && ctx.Err() == nil {
 		s.Log.Warn().Err(err).Msg("cannot read the status of recent webhooks; health reports may be outdated")
@@ -80,7 +80,7 @@ func (s *Service) listHealths(ctx context.Context, found *surveyResult, all []ev
 		if !ok {
 			h = s.unreportedHealth(&all[i], found.silent)
 		}
-		h.AddHeld(found.held[id].Count, found.held[id].Next)
+		h.AddScheduled(found.scheduled[id].Count, found.scheduled[id].Next)
 		s.addUsers(&h, found)
 		if data := s.inboxCache.Get(id); data != nil {
 			h.Hear(registry.DecodeInbox(data), now)

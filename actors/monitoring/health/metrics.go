@@ -12,23 +12,23 @@ import (
 var _ prometheus.Collector = (*Service)(nil)
 
 var (
-	lateCount  = prometheus.NewDesc("wedsync_deliveries_late", "Pending deliveries that have already missed the latency objective, by vendor.", []string{"vendor"}, nil)
-	stateCount = prometheus.NewDesc("wedsync_integrations", "Active integrations on this node, by vendor and state.", []string{"vendor", "state"}, nil)
-	heldCount  = prometheus.NewDesc("wedsync_deliveries_held", "Deliveries held in the log for quiet hours or a digest, by vendor.", []string{"vendor"}, nil)
-	heldNext   = prometheus.NewDesc("wedsync_deliveries_held_until_seconds", "Time at which the next held delivery is released, in Unix seconds, by vendor.", []string{"vendor"}, nil)
+	lateCount      = prometheus.NewDesc("wedsync_deliveries_late", "Pending deliveries that have already missed the latency objective, by vendor.", []string{"vendor"}, nil)
+	stateCount     = prometheus.NewDesc("wedsync_integrations", "Active integrations on this node, by vendor and state.", []string{"vendor", "state"}, nil)
+	scheduledCount = prometheus.NewDesc("wedsync_deliveries_held", "Deliveries held in the log for quiet hours or a digest, by vendor.", []string{"vendor"}, nil)
+	scheduledNext  = prometheus.NewDesc("wedsync_deliveries_held_until_seconds", "Time at which the next held delivery is released, in Unix seconds, by vendor.", []string{"vendor"}, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (s *Service) Describe(out chan<- *prometheus.Desc) {
 	out <- lateCount
 	out <- stateCount
-	out <- heldCount
-	out <- heldNext
+	out <- scheduledCount
+	out <- scheduledNext
 }
 
 // Collect implements prometheus.Collector. It asks this node's integration actors on each scrape.
 func (s *Service) Collect(out chan<- prometheus.Metric) {
-	s.collectHeld(out)
+	s.collectScheduled(out)
 	late := map[string]uint64{}
 	states := map[[2]string]int{}
 	for _, health := range s.actors.Survey(context.Background(), nil) {
@@ -46,10 +46,10 @@ func (s *Service) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// collectHeld reports the held deliveries of the integrations in this node's shards.
-func (s *Service) collectHeld(out chan<- prometheus.Metric) {
+// collectScheduled reports the scheduled deliveries of the integrations in this node's shards.
+func (s *Service) collectScheduled(out chan<- prometheus.Metric) {
 	byVendor := map[string]*event.Health{}
-	for id, held := range s.shards.Held(nil) {
+	for id, scheduled := range s.shards.Scheduled(nil) {
 		entry, ok := s.Registry.Lookup(id)
 		if !ok {
 			continue
@@ -58,10 +58,10 @@ func (s *Service) collectHeld(out chan<- prometheus.Metric) {
 		if byVendor[vendor] == nil {
 			byVendor[vendor] = &event.Health{}
 		}
-		byVendor[vendor].AddHeld(held.Count, held.Next)
+		byVendor[vendor].AddScheduled(scheduled.Count, scheduled.Next)
 	}
 	for vendor, sum := range byVendor {
-		out <- prometheus.MustNewConstMetric(heldCount, prometheus.GaugeValue, float64(sum.Held), vendor)
-		out <- prometheus.MustNewConstMetric(heldNext, prometheus.GaugeValue, float64(sum.HeldUntil.Unix()), vendor)
+		out <- prometheus.MustNewConstMetric(scheduledCount, prometheus.GaugeValue, float64(sum.Scheduled), vendor)
+		out <- prometheus.MustNewConstMetric(scheduledNext, prometheus.GaugeValue, float64(sum.NextDue.Unix()), vendor)
 	}
 }

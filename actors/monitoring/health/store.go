@@ -39,8 +39,8 @@ func (s *Store) Announce(ctx context.Context, h event.Health, before event.State
 	if err := s.Journal.Record(ctx, "", &event.Record{V: event.Version, Node: s.Node, Health: &change}); err != nil {
 		log.Warn().Err(err).Msg("cannot record the integration's state change")
 	}
-	held := s.HeldCounts(ctx, h.Integration)[h.Integration]
-	h.AddHeld(held.Count, held.Next)
+	scheduled := s.ScheduledCounts(ctx, h.Integration)[h.Integration]
+	h.AddScheduled(scheduled.Count, scheduled.Next)
 	if err := s.publishHealth(ctx, h); err != nil {
 		log.Warn().Err(err).Msg("cannot publish the integration's state change")
 	}
@@ -71,8 +71,8 @@ func (s *Store) publishHealth(ctx context.Context, h event.Health) error {
 	return err
 }
 
-// HeldCounts counts the held deliveries of one integration, or of all if integration is empty.
-func (s *Store) HeldCounts(ctx context.Context, integration string) map[string]journal.HeldCount {
+// ScheduledCounts counts the scheduled deliveries of one integration, or of all if integration is empty.
+func (s *Store) ScheduledCounts(ctx context.Context, integration string) map[string]journal.HeldCount {
 	counts, err := s.Journal.HeldFor(ctx, integration)
 	if err != nil && ctx.Err() == nil {
 		s.Log.Warn().Err(err).Msg("cannot count held deliveries; health reports omit them")

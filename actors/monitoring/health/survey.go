@@ -21,31 +21,31 @@ const healthsPage = 1000
 
 // healthsRequest selects the reports of a node's actors.
 type healthsRequest struct {
-	After   string   `json:"after"`             // return the integrations whose IDs sort after this one
-	IDs     []string `json:"ids,omitempty"`     // return only these integrations
-	Notable bool     `json:"notable,omitempty"` // of each vendor's healthy integrations without late deliveries, return only one
-	Held    bool     `json:"held,omitempty"`    // also count the held deliveries
+	After     string   `json:"after"`             // return the integrations whose IDs sort after this one
+	IDs       []string `json:"ids,omitempty"`     // return only these integrations
+	Notable   bool     `json:"notable,omitempty"` // of each vendor's healthy integrations without late deliveries, return only one
+	Scheduled bool     `json:"held,omitempty"`    // also count the scheduled deliveries
 }
 
 type healthsResponse struct {
-	Healths []event.Health               `json:"healths"`
-	More    bool                         `json:"more"`
-	Last    string                       `json:"last,omitempty"` // the last ID that the response covers
-	Held    map[string]journal.HeldCount `json:"held"`           // never nil
+	Healths   []event.Health               `json:"healths"`
+	More      bool                         `json:"more"`
+	Last      string                       `json:"last,omitempty"` // the last ID that the response covers
+	Scheduled map[string]journal.HeldCount `json:"held"`           // never nil
 }
 
 // surveyResult is what the leaseholders have reported, by integration.
 type surveyResult struct {
-	live      map[string]event.Health
-	held      map[string]journal.HeldCount
-	lacksHeld bool            // held was requested, but some node did not report it
-	silent    map[string]bool // the nodes that did not respond completely
+	live           map[string]event.Health
+	scheduled      map[string]journal.HeldCount
+	lacksScheduled bool            // some node did not report the requested counts
+	silent         map[string]bool // the nodes that did not respond completely
 }
 
 // survey asks the nodes that own the requested integrations for their reports.
 func (s *Service) survey(ctx context.Context, r healthsRequest) *surveyResult {
 	found := &surveyResult{silent: map[string]bool{}}
-	found.live, found.held = s.reportsHere(ctx, r)
+	found.live, found.scheduled = s.reportsHere(ctx, r)
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	byNode := map[string][]string{}
@@ -63,11 +63,11 @@ func (s *Service) survey(ctx context.Context, r healthsRequest) *surveyResult {
 			for _, h := range page.Healths {
 				found.live[h.Integration] = h
 			}
-			maps.Copy(found.held, page.Held)
+			maps.Copy(found.scheduled, page.Scheduled)
 		}
 		if err != nil {
 			found.silent[node] = true
-			found.lacksHeld = r.Held
+			found.lacksScheduled = r.Scheduled
 			s.Log.Warn().Err(err).Str("peer", node).Msg("a node did not report the health of its integrations; their state is unknown")
 		}
 	})
@@ -94,18 +94,18 @@ func (s *Service) Handler() peers.Handler { return remote.Serve(s.serveHealths) 
 
 // serveHealths returns one page of this node's reports to another node.
 func (s *Service) serveHealths(ctx context.Context, r healthsRequest) (healthsResponse, error) {
-	live, held := s.reportsHere(ctx, r)
-	ids := slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(held))
+	live, scheduled := s.reportsHere(ctx, r)
+	ids := slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(scheduled))
 	ids = slices.DeleteFunc(ids, func(id string) bool { return id <= r.After })
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
-	a := healthsResponse{More: len(ids) > healthsPage, Held: map[string]journal.HeldCount{}}
+	a := healthsResponse{More: len(ids) > healthsPage, Scheduled: map[string]journal.HeldCount{}}
 	for _, id := range ids[:min(len(ids), healthsPage)] {
 		if h, ok := live[id]; ok {
 			a.Healths = append(a.Healths, h)
 		}
-		if count, ok := held[id]; ok {
-			a.Held[id] = count
+		if count, ok := scheduled[id]; ok {
+			a.Scheduled[id] = count
 		}
 		a.Last = id
 	}
@@ -113,11 +113,11 @@ func (s *Service) serveHealths(ctx context.Context, r healthsRequest) (healthsRe
 }
 
 // reportsHere returns the requested reports and counts of this node's shards.
-func (s *Service) reportsHere(ctx context.Context, r healthsRequest) (live map[string]event.Health, held map[string]journal.HeldCount) {
+func (s *Service) reportsHere(ctx context.Context, r healthsRequest) (live map[string]event.Health, scheduled map[string]journal.HeldCount) {
 	live = s.actors.Survey(ctx, r.IDs)
-	held = map[string]journal.HeldCount{}
-	if r.Held {
-		held = s.shards.Held(r.IDs)
+	scheduled = map[string]journal.HeldCount{}
+	if r.Scheduled {
+		scheduled = s.shards.Scheduled(r.IDs)
 	}
 	if r.Notable {
 		works := map[string]bool{} // by vendor
@@ -129,5 +129,5 @@ func (s *Service) reportsHere(ctx context.Context, r healthsRequest) (live map[s
 			return repeats
 		})
 	}
-	return live, held
+	return live, scheduled
 }

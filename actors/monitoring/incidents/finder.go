@@ -197,7 +197,7 @@ func (x *Finder) waits(ctx context.Context, v Viewer) (waits []alerts.Wait) {
 	all, _ := x.Pending(ctx) // best effort: an incident is valid without its weddings
 	for i := range all {
 		p := &all[i]
-		if !p.HeldUntil.IsZero() {
+		if !p.NotBefore.IsZero() {
 			continue
 		}
 		wait := alerts.Wait{Integration: p.Integration, Wedding: p.WeddingID}

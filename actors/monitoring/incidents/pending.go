@@ -19,7 +19,7 @@ type Pending struct {
 	EventSeq                    uint64
 	WeddingID                   string
 	AcceptedAt                  time.Time
-	HeldUntil                   time.Time // zero unless the delivery is held
+	NotBefore                   time.Time // zero unless the delivery is scheduled
 	Seq                         uint64    // position in the work queue
 
 	record string // the ID of its wedding's record, if it has facts
@@ -78,7 +78,7 @@ func (x *Finder) ReadPending(ctx context.Context, least time.Duration) (found []
 			seen[d.ID] = true
 			found = append(found, Pending{
 				ID: d.ID, Integration: d.Integration, Vendor: d.Vendor, EventID: d.EventID, EventSeq: d.EventSeq, EventType: d.EventType, Channel: d.Channel,
-				Recipient: d.Recipient, AcceptedAt: d.AcceptedAt, HeldUntil: d.NotBefore, WeddingID: d.WeddingID, Seq: p.Seq,
+				Recipient: d.Recipient, AcceptedAt: d.AcceptedAt, NotBefore: d.NotBefore, WeddingID: d.WeddingID, Seq: p.Seq,
 			})
 			if len(d.Contents) == 1 {
 				found[len(found)-1].record = d.Contents[0].Wedding

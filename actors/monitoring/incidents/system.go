@@ -114,9 +114,9 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	worksElsewhere := self.Failed && x.cfg.Writes()
 	f.Lost = x.failureTimes.observe(logComponent, (answers || worksElsewhere) && f.Why == "", grace, now)
 	for _, m := range view.Members() {
-		held := troubles[m.Name][shardsComponent]
-		if since := x.failureTimes.observe(shardsComponent+":"+m.Name, held == "", takeOverTakes, now); since != nil {
-			f.Idle = append(f.Idle, alerts.Gone{Name: m.Name, Since: *since, Why: held})
+		why := troubles[m.Name][shardsComponent]
+		if since := x.failureTimes.observe(shardsComponent+":"+m.Name, why == "", takeOverTakes, now); since != nil {
+			f.Idle = append(f.Idle, alerts.Gone{Name: m.Name, Since: *since, Why: why})
 		}
 	}
 	return answers

@@ -29,7 +29,7 @@ const reasonUnreviewed = "unreviewed"
 const askedAtOnce = 50
 
 // Explain says why each of some pending deliveries waits, and when it will next be attempted. It needs their IDs and integrations, and
-// the NextAttempt of those that are known to be held. One that is nowhere to be found gets the outcome Unknown.
+// the NextAttempt of those that are known to be scheduled. One that is nowhere to be found gets the outcome Unknown.
 func (s *Service) Explain(ctx context.Context, deliveries []*Progress) {
 	unreviewed, asked := s.Unreviewed(ctx), map[string][]*Progress{}
 	for _, p := range deliveries {
@@ -59,13 +59,13 @@ func (s *Service) askAbout(ctx context.Context, id string, deliveries []*Progres
 	if !known { // the integration is moving to another node or was deleted; keep the recorded status
 		return
 	}
-	held := s.HeldCounts(ctx, id)[id]
+	scheduled := s.ScheduledCounts(ctx, id)[id]
 	for _, p := range deliveries {
 		switch next, inMemory := a.Deliveries[p.ID]; {
 		case inMemory:
 			p.Reason, p.NextAttempt, p.Hold = a.Reason, next, a.Holds[p.ID]
-		case held.Count > 0 && a.Parked == nil:
-			p.NextAttempt, p.Hold = held.Next, s.holdOf(p, hold.Delivery{NotBefore: held.Next})
+		case scheduled.Count > 0 && a.Parked == nil:
+			p.NextAttempt, p.Hold = scheduled.Next, s.holdOf(p, hold.Delivery{NotBefore: scheduled.Next})
 		case a.Waiting > 0:
 			p.Reason, p.NextAttempt, p.Hold = a.Reason, a.Next, a.Parked
 		default:

@@ -22,8 +22,8 @@ type Service struct {
 	*deps.Common
 	Book *live.Book
 	// AskActor asks an integration's actor about pending deliveries. It returns false if the actor did not respond.
-	AskActor   func(ctx context.Context, integration string, deliveries []string) (Pending, bool)
-	HeldCounts func(ctx context.Context, integration string) map[string]journal.HeldCount
+	AskActor        func(ctx context.Context, integration string, deliveries []string) (Pending, bool)
+	ScheduledCounts func(ctx context.Context, integration string) map[string]journal.HeldCount
 	// Relayed returns the updates that bring an event's change to further recipients. One that is only due has no ID.
 	Relayed func(ctx context.Context, ev *event.Event) ([]*event.Delivery, error)
 	// Unreviewed returns, by integration, the IDs of the deliveries that wait for a review after a restore.

@@ -65,7 +65,7 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 	step(op.Durable, "syncing the work queue", l.queue.SyncRemovals)
 	step(op.Retries != nil, "saving the retry state", func(ctx context.Context) error { return l.saveRetries(ctx, op.Retries) })
 	step(op.Look, "listing held deliveries", func(ctx context.Context) (err error) {
-		result.Held, err = l.queue.HeldLanes(ctx)
+		result.Scheduled, err = l.queue.HeldLanes(ctx)
 		return err
 	})
 	if len(op.Store) > 0 && err == nil {

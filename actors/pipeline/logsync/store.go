@@ -22,7 +22,7 @@ type write struct {
 	room   quota.Reservation
 }
 
-// Store writes deliveries to the queue, or holds them, and records them as pending. It stops early if the log is full.
+// Store writes deliveries to the queue, or schedules them, and records them as pending. It stops early if the log is full.
 // A delivery that was erased, or whose owner's share of the queue is full, is finished instead.
 func (l *Log) Store(ctx context.Context, writes []core.Write) ([]core.Placement, error) {
 	results := make([]core.Placement, len(writes))
@@ -132,11 +132,11 @@ func (l *Log) append(ctx context.Context, writes []write) (bool, error) {
 		positions, err := l.queue.Append(ctx, id, ds)
 		for i, position := range positions {
 			w := writes[i]
-			held := !w.Delivery.NotBefore.IsZero()
-			if !w.result.Done && !w.Spill && !held {
+			scheduled := !w.Delivery.NotBefore.IsZero()
+			if !w.result.Done && !w.Spill && !scheduled {
 				l.Parked.Inc()
 			}
-			if *w.result = (core.Placement{Done: true, Held: held}); !held {
+			if *w.result = (core.Placement{Done: true, Scheduled: scheduled}); !scheduled {
 				w.result.Position = position
 			}
 		}
@@ -162,15 +162,15 @@ func (l *Log) appended(writes []core.Write, placed []core.Placement) (entries []
 	return entries
 }
 
-// lineUp writes the deliveries of one lane, each behind those that are held.
+// lineUp writes the deliveries of one lane, each behind those that are scheduled.
 func (l *Log) lineUp(ctx context.Context, lane []write) error {
 	for _, w := range lane {
 		if !w.Delivery.Critical {
 			d := *w.Delivery
 			err := l.persist(ctx, "listing held deliveries", func(ctx context.Context) error {
-				held, err := l.Journal.HeldOn(ctx, d.Channel)
+				scheduled, err := l.Journal.HeldOn(ctx, d.Channel)
 				if err == nil {
-					d.NotBefore = held.Behind(&d, l.Now())
+					d.NotBefore = scheduled.Behind(&d, l.Now())
 				}
 				return err
 			})

@@ -38,7 +38,7 @@ func (c *Composer) Schedule(d *event.Delivery, t Timing) (prepare bool) {
 	d.Critical = t.Match.Critical(t.Type)
 	digests := t.Match.Digests(t.Type) && !origin.IsNotice(d)
 	if digests || d.Quiet != nil {
-		d.NotBefore = t.Match.Held(t.Type, d.RoutedAt)
+		d.NotBefore = t.Match.ScheduledFor(t.Type, d.RoutedAt)
 	}
 	if digests {
 		collectUntil(d, d.NotBefore, d.RoutedAt)

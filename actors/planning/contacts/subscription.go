@@ -24,8 +24,8 @@ type Preferences struct {
 	Urgent bool              `json:"urgent,omitempty"` // cancellations and date changes skip quiet hours and digests
 }
 
-// Holds reports whether updates can be held for a digest or for quiet hours.
-func (w *Preferences) Holds() bool { return w.Window > 0 || w.Quiet != nil }
+// Defers reports whether updates can wait for a digest or for the end of quiet hours.
+func (w *Preferences) Defers() bool { return w.Window > 0 || w.Quiet != nil }
 
 // Check returns an error if the preferences are invalid.
 func (w *Preferences) Check() error {
@@ -38,7 +38,7 @@ func (w *Preferences) target(integration string) event.Target {
 	if w.Window > 0 {
 		t.Digest = &event.Digest{Window: w.Window}
 	}
-	if w.Urgent && w.Holds() {
+	if w.Urgent && w.Defers() {
 		t.Critical = []string{event.TypeWeddingCancelled, event.TypeWeddingDateChanged}
 	}
 	return t
@@ -51,7 +51,7 @@ func preferencesOf(m *event.Mapping) Preferences {
 	if t.Digest != nil {
 		w.Window = t.Digest.Window
 	}
-	w.Urgent = len(t.Critical) > 0 || !w.Holds() // if nothing is held now, a new digest must not start to hold cancellations
+	w.Urgent = len(t.Critical) > 0 || !w.Defers() // if nothing is deferred now, a new digest must not start to defer cancellations
 	return w
 }
 

@@ -218,7 +218,7 @@ func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n messaging.N
 	case messaging.NoticeUnreachable:
 		return d.recordUnsent(ctx, w, n, event.ReasonUnreachable)
 	case messaging.NoticeStanding:
-		return d.publishMirroredState(ctx, w, n)
+		return d.publishReportedState(ctx, w, n)
 	case messaging.NoticeConflict, messaging.NoticeRemark:
 		return d.notifyPlanner(ctx, w, n)
 	case messaging.NoticeAnswered, messaging.NoticeCall:

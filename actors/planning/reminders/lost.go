@@ -60,13 +60,13 @@ func (d *Dispatcher) Reopen(ctx context.Context, dl *event.Delivery, ev *event.E
 		return err
 	}
 	m := d.messageOf(w, *n)
-	held := *dl
-	held.Contents = []event.Content{m.Content}
-	d.Composer.Schedule(&held, compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline})
+	scheduled := *dl
+	scheduled.Contents = []event.Content{m.Content}
+	d.Composer.Schedule(&scheduled, compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline})
 	if !dl.Critical { // one urgent wedding makes the whole message urgent
-		dl.Quiet, dl.Critical = held.Quiet, held.Critical
+		dl.Quiet, dl.Critical = scheduled.Quiet, scheduled.Critical
 	}
-	dl.Urgent = dl.Urgent || held.Urgent
+	dl.Urgent = dl.Urgent || scheduled.Urgent
 	dl.Contents = append(dl.Contents, m.Content)
 	return nil
 }

@@ -60,7 +60,7 @@ func (d *Dispatcher) disagrees(e *wedding.Entry) bool {
 func (d *Dispatcher) Compared() int64 { return d.compared.Load() }
 
 // followsWays reports whether a wedding keeps anybody up to date, or must begin to because a participant has connected a calendar
-// or a product has asked for the participants' mirrored states.
+// or a product has asked for the participants' reported states.
 func (d *Dispatcher) followsWays(e *wedding.Entry) bool {
 	switch {
 	case e.Ways != "":

@@ -152,16 +152,16 @@ func (w *Writer) admit(ctx context.Context, b *Batch) (reserved []quota.Reservat
 	return reserved, nil
 }
 
-// lineUp holds each delivery that is not critical behind the held deliveries of its lane, even if the quiet hours
-// have changed since those were held.
+// lineUp schedules each delivery that is not critical behind the scheduled deliveries of its lane, even if the quiet hours
+// have changed since those were scheduled.
 func (w *Writer) lineUp(ctx context.Context, b *Batch) error {
-	held, err := w.Journal.HeldOn(ctx, b.Deliveries[0].Channel)
+	scheduled, err := w.Journal.HeldOn(ctx, b.Deliveries[0].Channel)
 	if err != nil {
 		return err
 	}
 	for _, d := range b.Deliveries {
 		if !d.Critical {
-			d.NotBefore = held.Behind(d, w.Now())
+			d.NotBefore = scheduled.Behind(d, w.Now())
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ func (ch *channel) routeCopy() {
 	case res == nil:
 		head.change = nil
 	default:
-		ch.hold(res)
+		ch.schedule(res)
 	}
 }
 

@@ -97,10 +97,10 @@ func (ch *channel) route() {
 	res := ch.router.Route(head.Event)
 	res.LeaveOut(head.handled)
 	if !res.NeedsMerge() {
-		ch.hold(res)
+		ch.schedule(res)
 		return
 	}
-	ch.persist(ch.merge(res), func() { ch.hold(res) })
+	ch.persist(ch.merge(res), func() { ch.schedule(res) })
 }
 
 // awaitAgencies starts to wait for the weddings' agencies if a copy of the oldest event needs them, and reports whether it did.
@@ -125,10 +125,10 @@ func (ch *channel) merge(results ...*router.Result) func(context.Context) error 
 	}
 }
 
-// hold decides when the deliveries of the oldest event are due, and then offers them.
-func (ch *channel) hold(res *router.Result) {
+// schedule decides when the deliveries of the oldest event are due, and then offers them.
+func (ch *channel) schedule(res *router.Result) {
 	res.SkipUnaffected()
-	if !res.Hold() {
+	if !res.Schedule() {
 		ch.offer(res)
 		return
 	}

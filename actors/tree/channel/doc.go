@@ -29,6 +29,6 @@
 //	route          the event has been merged into its wedding
 //	lead           all copies of the event have been merged
 //	routeCopy      another channel has finished with the copies
-//	hold           the deliveries have been paced
+//	schedule       the deliveries have been paced
 //	offer          the rest of the routing result has been committed
 package channel

@@ -48,7 +48,7 @@
 //	step           the Inbox's next sweep is due
 //	startNext      a call slot may be free
 //	recheck        a delivery has been checked against changed mappings or owners
-//	awaitRelease   the messages that were held during quiet hours have been released
+//	awaitRelease   the messages that were scheduled during quiet hours have been released
 //	requestPermit  a shared account has decided on a permit
 //	joinRateLine   it is this integration's turn at the account's rate limit
 //	reserveInTurn  a call has been reserved at that limit

@@ -41,7 +41,7 @@ func (in *integration) health() event.Health {
 		h.Reason = first.Detail + ", so " + first.Remedy
 	}
 	h.Refusals = len(in.inbox.Refused())
-	h.AddHeld(in.countQuiet(now))
+	h.AddScheduled(in.countQuiet(now))
 	return h
 }
 
@@ -67,7 +67,7 @@ func (in *integration) summary(holds hold.List) event.Health {
 	return h
 }
 
-// pending returns the number of pending deliveries, except those in flight and those that are held.
+// pending returns the number of pending deliveries, except those in flight and those that are scheduled.
 func (in *integration) pending() uint64 {
 	return in.inbox.Unread() + uint64(max(in.inbox.Len()-in.inFlight, 0))
 }
@@ -89,7 +89,7 @@ func (in *integration) countLate(now time.Time) (n uint64) {
 // countQuiet returns the number of deliveries in memory that are in quiet hours, and when the first of them is due.
 func (in *integration) countQuiet(now time.Time) (n uint64, until time.Time) {
 	for t := range in.inbox.Tasks() {
-		if end := in.excuses.QuietUntil(t.Delivery, now); !end.IsZero() && t.Delivery.NotBefore.Before(now) { // others count as held
+		if end := in.excuses.QuietUntil(t.Delivery, now); !end.IsZero() && t.Delivery.NotBefore.Before(now) { // others count as scheduled
 			n++
 			if until.IsZero() || end.Before(until) {
 				until = end

@@ -25,7 +25,7 @@ type exclusiveWorkers struct {
 
 func (in *integration) openInbox(previous *sync.WaitGroup) {
 	in.inbox = core.NewInbox(core.InboxConfig{
-		ID: rand.Uint64() | 1, Capacity: in.cfg.Capacity, CapacityBytes: in.cfg.CapacityBytes, HoldKey: journal.HoldKey, Quiet: in.excuses.HoldQuiet,
+		ID: rand.Uint64() | 1, Capacity: in.cfg.Capacity, CapacityBytes: in.cfg.CapacityBytes, ScheduleKey: journal.HoldKey, Quiet: in.excuses.HoldQuiet,
 		Reserve: func(d *event.Delivery) (func(bool), bool) {
 			room, ok := in.cfg.Shares.TryReserve(d)
 			return room.Release, ok

@@ -98,7 +98,7 @@ type integration struct {
 	refusedWeddings []string        // since the last success; see record.go
 
 	sendLocks []*sendLock // see sendlock.go
-	released  time.Time   // the deliveries that were held until this time have been read from the log
+	released  time.Time   // the deliveries that were scheduled up to this time have been read from the log
 
 	pauseStored chan struct{} // closed when the last change of an automatic pause is in the registry
 

@@ -146,7 +146,7 @@ func (in *integration) finishCovered(t *core.Task) {
 	in.step(core.Finish{Task: t, Result: core.Result{Delivery: t.Delivery, Record: r}})
 }
 
-// awaitRelease makes the first message after quiet hours wait until the lanes have all that was held with it. It reports
+// awaitRelease makes the first message after quiet hours wait until the lanes have all that was scheduled with it. It reports
 // whether the task must wait.
 func (in *integration) awaitRelease(t *core.Task) bool {
 	d := t.Delivery

@@ -11,7 +11,7 @@
 //	network.go      offers, replies and notices
 //	integration.go  an integration's actor: Inbox and calls to the vendor
 //	wedding.go      a wedding's actor: reports, saves, lost memory and corrections
-//	sync.go         the steps of a core.Sync, and the release of held deliveries
+//	sync.go         the steps of a core.Sync, and the release of scheduled deliveries
 //	log.go          the streams and their unsynced tails
 //	holds.go        the checks of each dispatch against package hold
 //	judge.go        the checks at the end of a run
@@ -45,12 +45,12 @@
 //   - After a power cut, the clamped routing offsets are synced before the first new event is appended.
 //   - A stored wedding and its events survive a power cut. The product provides this only with log.syncAlways.
 //   - Every report reaches its wedding. The product gives up after 15 seconds, and delivers the event as it is.
-//   - The log deduplicates a repeated write, and the repeated release of a held delivery.
+//   - The log deduplicates a repeated write, and the repeated release of a scheduled delivery.
 //
 // # Checks
 //
 //   - Every event reaches all its destinations, unless it is dead-lettered, superseded or in a lost tail.
-//   - Each lane's first arrivals are in order, except for replays and critical deliveries that pass held ones.
+//   - Each lane's first arrivals are in order, except for replays and critical deliveries that pass scheduled ones.
 //   - Repeats are an in-order suffix, and each lane ends on its newest event that was not dead-lettered.
 //   - Handovers alone cause no duplicates.
 //   - Each recipient ends on the newest value of each fact that it was due, unless that was dead-lettered.
@@ -60,7 +60,7 @@
 //   - Every delivery is recorded, although a power cut may lose the record.
 //   - Nothing is sent during its hold, or before a retry time that was saved and survived.
 //   - Every waiting delivery has a hold, none is sent despite one, and its actor wakes up when the last one ends.
-//   - With healthy, fast vendors, lanes that are never held do not use the queue.
+//   - With healthy, fast vendors, lanes that are never scheduled do not use the queue.
 //   - After the last fault, the queues and routing offsets drain and every actor becomes idle.
 //
 // "make simulate-bugs" puts each bug of mutation_test.go into the real code. It fails unless one of the first 20,000 seeds

@@ -23,9 +23,9 @@ type integration struct {
 	paused, slow                         int    // numbers of faults in progress
 	drainingActor                        *actor // the last actor that stayed behind in a handover
 
-	queue, held entries
-	retries     core.Retries
-	notBefore   map[string]time.Time // the retry times that must survive: by event.ResultID, or "" for all calls
+	queue, scheduled entries
+	retries          core.Retries
+	notBefore        map[string]time.Time // the retry times that must survive: by event.ResultID, or "" for all calls
 }
 
 func (in *integration) String() string { return in.name }
@@ -82,7 +82,7 @@ func (o *leaseholder) withActor(in *integration, use func(*actor)) {
 		a := &actor{integration: in, w: w, leaseholder: o, process: o.working.child(), id: w.serial}
 		a.asked.Deliveries = map[string]core.Retry{}
 		a.inbox = core.NewInbox(core.InboxConfig{
-			ID: a.id, Capacity: in.capacity, CapacityBytes: in.capacityBytes, HoldKey: (*event.Delivery).Lane, Quiet: in.quietUntil,
+			ID: a.id, Capacity: in.capacity, CapacityBytes: in.capacityBytes, ScheduleKey: (*event.Delivery).Lane, Quiet: in.quietUntil,
 			Reserve: a.reserve,
 		})
 		s.actor = a

@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// destination names a parcel's lane for the checker. Critical deliveries may pass held ones, so in a lane that can be
-// held they are ordered only among themselves.
+// destination names a parcel's lane for the checker. Critical deliveries may pass scheduled ones, so in a lane that can be
+// scheduled they are ordered only among themselves.
 func (p *parcel) destination() string {
 	if p.event.critical && p.route.quiet {
 		return p.route.name + " (critical)"
@@ -137,8 +137,8 @@ func (w *world) checkRecords() {
 
 func (w *world) checkDrained() {
 	for _, in := range w.integrations {
-		if len(in.queue)+len(in.held) > 0 {
-			w.fail("%v still has %d queued and %d held deliveries", in, len(in.queue), len(in.held))
+		if len(in.queue)+len(in.scheduled) > 0 {
+			w.fail("%v still has %d queued and %d held deliveries", in, len(in.queue), len(in.scheduled))
 		}
 	}
 	for _, ev := range w.log.events {

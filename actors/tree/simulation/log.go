@@ -13,7 +13,7 @@ import (
 // log is the shared part of the log. Each shard has its routing offset, and each integration its queue and its retry state.
 type log struct {
 	events   []*publication // by sequence, from 1
-	position uint64         // of the latest queued or held entry
+	position uint64         // of the latest queued or scheduled entry
 	written  map[writeID]uint64
 	dead     []*event.Delivery // dead letters that have not been replayed
 	full     int               // number of faults that make the queue refuse writes
@@ -23,10 +23,10 @@ type log struct {
 	eventTail, offsetTail, removalTail, retryTail tail
 }
 
-// writeID identifies a write for deduplication: by Inbox and Write.Number, or by the position of a held entry.
+// writeID identifies a write for deduplication: by Inbox and Write.Number, or by the position of a scheduled entry.
 type writeID struct{ inbox, number uint64 }
 
-// entry is a queued or held delivery.
+// entry is a queued or scheduled delivery.
 type entry struct {
 	position uint64
 	delivery *event.Delivery
@@ -88,7 +88,7 @@ func (w *world) saveOffset(s *shard, m progress.Mark) {
 	w.log.offsetTail.add(w.now, func() { s.offset = old })
 }
 
-// put adds a delivery to an integration's queue, or holds it if due is set. It returns the entry's position.
+// put adds a delivery to an integration's queue, or schedules it if due is set. It returns the entry's position.
 func (w *world) put(in *integration, id writeID, d *event.Delivery, due time.Time) uint64 {
 	l := &w.log
 	if position, ok := l.written[id]; ok {
@@ -105,7 +105,7 @@ func (w *world) put(in *integration, id writeID, d *event.Delivery, due time.Tim
 		w.notify(in, core.Queued{Position: e.position})
 	} else {
 		w.note("log: held", in, d, "until", due)
-		in.held.insert(e)
+		in.scheduled.insert(e)
 		for _, o := range in.shard.running() {
 			o.scheduleRelease(in)
 		}
@@ -146,9 +146,9 @@ func (w *world) page(in *integration, after uint64, limit int) core.Page {
 	return p
 }
 
-// heldUntil returns when the last held delivery of a lane is due, or the zero time if the lane has none.
-func (in *integration) heldUntil(d *event.Delivery) time.Time {
-	for _, e := range slices.Backward(in.held) {
+// lastDue returns when the last scheduled delivery of a lane is due, or the zero time if the lane has none.
+func (in *integration) lastDue(d *event.Delivery) time.Time {
+	for _, e := range slices.Backward(in.scheduled) {
 		if e.delivery.Channel == d.Channel && e.delivery.Recipient == d.Recipient {
 			return e.due
 		}

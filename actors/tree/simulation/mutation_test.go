@@ -43,11 +43,11 @@ var mutations = []mutation{
 	},
 	{
 		name: "an ordinary event passes a held one", file: coreDir + "sync.go",
-		old: "in.held[in.cfg.HoldKey(w.Delivery)] = true", bug: "",
+		old: "in.scheduled[in.cfg.ScheduleKey(w.Delivery)] = true", bug: "",
 	},
 	{
 		name: "a new Inbox forgets the held lanes", file: coreDir + "sync.go",
-		old: "range m.Held {", bug: "range m.Held[:0] {",
+		old: "range m.Scheduled {", bug: "range m.Scheduled[:0] {",
 	},
 	{
 		name: "an offer enters its lane before the log is read", file: coreDir + "receive.go",
@@ -113,7 +113,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "one held lane sends all lanes through the queue", file: coreDir + "receive.go",
-		old: " && in.held[in.cfg.HoldKey(d)]", bug: "", symptom: "its lane is never held",
+		old: " && in.scheduled[in.cfg.ScheduleKey(d)]", bug: "", symptom: "its lane is never held",
 	},
 	{
 		name: "a delivery is released before its wedding is saved", file: coreDir + "sync.go",

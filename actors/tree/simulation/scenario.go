@@ -13,7 +13,7 @@ const ms = time.Millisecond
 // scenario is the parameters of a run. Each seed enables only some faults, because a fault that is always on hides
 // the bugs that need its absence (swarm testing).
 type scenario struct {
-	Calm     bool          // the vendors are fast and nothing fails, so only held lanes may use the queue
+	Calm     bool          // the vendors are fast and nothing fails, so only scheduled lanes may use the queue
 	Duration time.Duration // events and faults start within this time
 
 	// The longest delays.
@@ -190,7 +190,7 @@ func (w *world) publish(c *channel) {
 	}
 }
 
-// delivery routes a parcel at the given time. As in the product, its hold depends on that time.
+// delivery routes a parcel at the given time. As in the product, its due time depends on that time.
 func (p *parcel) delivery(now time.Time) *event.Delivery {
 	ev, r := p.event, p.route
 	d := &event.Delivery{

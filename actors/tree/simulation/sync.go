@@ -69,9 +69,9 @@ func (s *syncer) saveRetries() {
 
 func (s *syncer) look() {
 	s.do(s.Look, func() {
-		s.result.Held = nil
-		for _, e := range s.held {
-			s.result.Held = append(s.result.Held, e.delivery.Lane())
+		s.result.Scheduled = nil
+		for _, e := range s.scheduled {
+			s.result.Scheduled = append(s.result.Scheduled, e.delivery.Lane())
 		}
 	}, s.store)
 }
@@ -111,7 +111,7 @@ func (s *syncer) store() {
 	s.linedUp[lane] = s.linedUp[lane] || write.LineUp
 	var due time.Time
 	s.do(s.linedUp[lane] && !d.Critical, func() {
-		if due = s.heldUntil(d); d.NotBefore.After(w.clock()) {
+		if due = s.lastDue(d); d.NotBefore.After(w.clock()) {
 			due = times.Later(due, d.NotBefore)
 		}
 	}, func() { s.write(write, due, &s.result.Stored[i]) })
@@ -125,7 +125,7 @@ func (s *syncer) write(write core.Write, due time.Time, p *core.Placement) {
 	}
 	s.do(true, func() {
 		position := s.w.put(s.integration, writeID{s.id, write.Number}, write.Delivery, due)
-		if *p = (core.Placement{Done: true, Held: !due.IsZero()}); !p.Held {
+		if *p = (core.Placement{Done: true, Scheduled: !due.IsZero()}); !p.Scheduled {
 			p.Position = position
 		}
 	}, s.store)
@@ -173,22 +173,22 @@ func (s *syncer) scan() {
 	})
 }
 
-// scheduleRelease moves the integration's first held delivery to the queue when it is due, and then the others.
+// scheduleRelease moves the integration's first scheduled delivery to the queue when it is due, and then the others.
 func (o *leaseholder) scheduleRelease(in *integration) {
 	w, s := o.w, &o.slots[in.index]
-	if s.releasing || len(in.held) == 0 {
+	if s.releasing || len(in.scheduled) == 0 {
 		return
 	}
-	w.wake(o.routing, &s.release, in.held[0].due, func() {
-		if len(in.held) == 0 || in.held[0].due.After(w.clock()) {
+	w.wake(o.routing, &s.release, in.scheduled[0].due, func() {
+		if len(in.scheduled) == 0 || in.scheduled[0].due.After(w.clock()) {
 			o.scheduleRelease(in)
 			return
 		}
-		e := in.held[0]
+		e := in.scheduled[0]
 		s.releasing = true
 		w.note("log: hold ended", o, e.delivery)
 		o.request(o.routing, func() { w.put(in, writeID{number: e.position}, e.delivery, time.Time{}) }, func() {
-			o.request(o.routing, func() { w.remove(in, &in.held, e.position, e.position+1) }, func() {
+			o.request(o.routing, func() { w.remove(in, &in.scheduled, e.position, e.position+1) }, func() {
 				s.releasing = false
 				o.scheduleRelease(in)
 			})

@@ -89,7 +89,7 @@ func (n *Node) hasMessages(ctx context.Context, supplier string) (bool, error) {
 		return waiting, err
 	}
 	return slices.ContainsFunc(n.System.HealthsOf(ctx, integrations), func(h event.Health) bool {
-		return h.Queued+h.Held > 0 || h.InFlight > 0 || h.State == event.Unknown
+		return h.Queued+h.Scheduled > 0 || h.InFlight > 0 || h.State == event.Unknown
 	}), nil
 }
 

@@ -192,7 +192,7 @@ func (c integrationsHealthCmd) Run(ctx context.Context, node *cli.Client, p cli.
 		h = h.WithShared()
 		return []string{
 			h.Integration, h.Vendor, h.Words(), cli.Percent(h.SuccessRate), strconv.Itoa(h.InFlight),
-			cli.Count(h.InLine()), cli.Timestamp(h.WaitingSince), cli.Count(h.Held), cli.Timestamp(h.HeldUntil), cli.Timestamp(h.Since),
+			cli.Count(h.InLine()), cli.Timestamp(h.WaitingSince), cli.Count(h.Scheduled), cli.Timestamp(h.NextDue), cli.Timestamp(h.Since),
 			cli.Short(delivery.Why(&h), 120),
 		}
 	}

@@ -38,7 +38,7 @@ func (c integrationsDeleteCmd) confirm(ctx context.Context, node *cli.Client, st
 		return fmt.Errorf("cannot check for pending deliveries: %w", err)
 	}
 	health = health.WithShared()
-	pending := health.InLine() + health.Held
+	pending := health.InLine() + health.Scheduled
 	if pending == 0 {
 		return nil
 	}

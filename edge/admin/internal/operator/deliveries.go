@@ -158,7 +158,7 @@ func (x *deliveriesView) findAffected(v *site.Visit, all []api.Waits) {
 func (h *Handler) deliveries(v *site.Visit) (site.Screen, error) {
 	x := deliveriesView{names: v.Titles(), couple: v.Couple, mayGiveUp: v.May(access.DeadReplay)}
 	for _, m := range v.FleetMembers() {
-		x.inLine += m.Health.InLine() + m.Health.Held
+		x.inLine += m.Health.InLine() + m.Health.Scheduled
 	}
 	x.selection = selectionOf(v)
 	x.After, x.Limit = v.Query("after"), deliveriesShown

@@ -54,7 +54,7 @@ func (x *integrationView) deletion(all []site.Member) string {
 	if users > 0 {
 		words = site.CountOf(users, "other integration sends", "other integrations send") + " through this account and will stop working. " + words
 	}
-	if n := x.Health.InLine() + x.Health.Held; n > 0 {
+	if n := x.Health.InLine() + x.Health.Scheduled; n > 0 {
 		words = site.CountOf(n, "pending event", "pending events") + " will not be delivered. " + words
 	}
 	return words

@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 )
 
-// mirrorPayload is the payload of [event.ParticipantChanged].
-type mirrorPayload struct {
+// reportedStatePayload is the payload of [event.ParticipantChanged].
+type reportedStatePayload struct {
 	event.PlannerNotice
 	WeddingID  string      `json:"weddingId"`
 	Aliases    []string    `json:"aliases,omitempty"`
@@ -24,10 +24,10 @@ type mirrorPayload struct {
 	Sequence   int64       `json:"sequence"`
 }
 
-// publishMirroredState publishes the change of a participant's mirrored state.
-func (d *Dispatcher) publishMirroredState(ctx context.Context, w *wedding.Wedding, n messaging.Notice) error {
+// publishReportedState publishes the change of a participant's reported state.
+func (d *Dispatcher) publishReportedState(ctx context.Context, w *wedding.Wedding, n messaging.Notice) error {
 	change := n.Standing
-	payload := mirrorPayload{
+	payload := reportedStatePayload{
 		PlannerNotice: d.describe(w, n), WeddingID: w.ID, Aliases: w.Aliases, Owner: event.OwnerOfTenant(change.Person),
 		Reason: change.Reason, Need: change.Need, Unread: change.Unread, Sequence: change.Sequence,
 	}

@@ -17,8 +17,8 @@ type timed struct {
 	timing   compose.Timing
 }
 
-// Hold decides when each delivery is due, and reports whether Prepare must follow. The event must have been merged.
-func (res *Result) Hold() (prepare bool) {
+// Schedule decides when each delivery is due, and reports whether Prepare must follow. The event must have been merged.
+func (res *Result) Schedule() (prepare bool) {
 	ev, intent := res.Event, cmp.Or(res.Event.Intent, &event.Intent{})
 	t := compose.Timing{Type: ev.Type, Now: reminders.Urgent(ev), Batch: intent.Combine, FirstWait: quota.LongBatchWait}
 	t.Urgent = t.Now
