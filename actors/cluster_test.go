@@ -1,11 +1,13 @@
 package actors_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -18,6 +20,8 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/clock"
+	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -32,6 +36,7 @@ type nodes struct {
 	ways      map[string]*natstest.Relay
 	leaseTTL  time.Duration // 0 for the default
 	joined    []*node
+	addrs     sync.Map // each node's Peers.Addr, by name
 }
 
 func newNodes(t *testing.T) *nodes {
@@ -58,6 +63,25 @@ func (c *nodes) join(name string, options ...func(*actors.Config)) *node {
 	return n
 }
 
+// connect returns the Peers of a node that has opened the log.
+func (c *nodes) connect(n *node) *peers.Peers {
+	c.t.Helper()
+	p, err := peers.New(peers.Config{Node: n.name, Errors: actors.PeerErrors, Resolve: func(name string) (string, bool) {
+		found, _ := c.addrs.Load(name)
+		addr, ok := found.(string)
+		return addr, ok
+	}})
+	if err == nil {
+		err = p.UseLog(n.journal)
+	}
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	c.addrs.Store(n.name, p.Addr())
+	c.t.Cleanup(func() { _ = p.Close(context.Background()) })
+	return p
+}
+
 // owners places the shards as a cluster of these members would.
 func (c *nodes) owners(names ...string) {
 	members := make([]cluster.Member, len(names))
@@ -71,6 +95,23 @@ func (c *nodes) owners(names ...string) {
 func (c *nodes) stop(name string) (goOn func()) {
 	c.ways[name].Hold(true, true)
 	return func() { c.ways[name].Hold(false, false) }
+}
+
+func TestASharedLogNeedsPeers(t *testing.T) {
+	t.Parallel()
+	c := newNodes(t)
+	n := c.join("n1")
+	shared, err := journal.Open(t.Context(), journal.Config{
+		URL: c.server.URL(), Node: "n2", Shards: sharedShards, Replicas: 1, External: journal.External{Shared: true},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer shared.Close(context.Background())
+	_, err = actors.New(actors.Config{Node: "n2", Journal: shared, Registry: n.registry, Caller: n.sender, Placement: c.placement})
+	if err == nil || !strings.Contains(err.Error(), "Peers is required") {
+		t.Errorf("got %v, want a refusal", err)
+	}
 }
 
 // Another node takes over all work of an unresponsive node: in progress, parked and newly published. When the first

@@ -138,6 +138,9 @@ func (c *Config) Validate() error {
 	if !placed || !connected {
 		return errors.New("actors: Node, Journal, Registry, Caller and Placement are required")
 	}
+	if c.Peers == nil && c.Journal.Shared() {
+		return errors.New("actors: Peers is required, because several nodes share the log")
+	}
 	if c.MaxInFlight < 1 || c.Buffer < 1 || c.MaxHops < 1 {
 		return fmt.Errorf("actors: MaxInFlight %d, Buffer %d and MaxHops %d must be at least 1", c.MaxInFlight, c.Buffer, c.MaxHops)
 	}

@@ -195,6 +195,9 @@ func (n *node) boot(options ...func(*actors.Config)) {
 	for _, o := range options {
 		o(&cfg)
 	}
+	if n.cluster != nil && cfg.Peers == nil {
+		cfg.Peers = n.cluster.connect(n)
+	}
 	if n.System, err = actors.New(cfg); err != nil {
 		n.t.Fatal(err)
 	}

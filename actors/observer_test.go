@@ -117,7 +117,7 @@ func TestClusterActorsNameTheMissingNodes(t *testing.T) {
 	if len(list.Items) != 3 || list.Totals[0].Node != "n1" || list.Totals[1].Node != "n2" || len(list.Missing) != 3 {
 		t.Fatalf("got %+v", list)
 	}
-	for i, want := range []string{"gone: it is not reachable", "old: it runs an older release", "slow: it did not respond"} {
+	for i, want := range []string{"gone: it is not reachable", "old: it is still starting", "slow: it did not respond"} {
 		if got := list.Missing[i].Node + ": " + list.Missing[i].Reason; !strings.HasPrefix(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}

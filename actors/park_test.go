@@ -46,11 +46,20 @@ func TestUnreportedParkedDeliveriesAreSent(t *testing.T) {
 	n, s := start(t, func(c *actors.Config) { c.PassivateAfter = time.Second }), newSink(t)
 	n.connect("studio", s)
 	ds := n.takeQueued("studio", func() { n.publish("studio", "l", 0, 1) }, 1)
-	if _, err := n.journal.Park(t.Context(), ds...); err != nil { //nolint:staticcheck // As an earlier release did.
+	if err := n.storeParked(ds); err != nil {
 		t.Fatal(err)
 	}
 	s.wait(t, 1)
 	n.emptied()
+}
+
+// storeParked stores deliveries as an earlier release did with those that did not fit in memory.
+func (n *node) storeParked(ds []*event.Delivery) error {
+	subject := func(d *event.Delivery) string {
+		return fmt.Sprintf("park.%d.%s", n.journal.ShardOf(d.Integration), d.Integration)
+	}
+	_, err := n.journal.Work.PutWork(n.t.Context(), "parking", "p:", subject, ds)
+	return err
 }
 
 // takeQueued returns the deliveries that publish causes, without sending them.

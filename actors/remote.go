@@ -15,12 +15,11 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
-// Peers exchanges requests with the other nodes. *peers.Peers implements it. Its methods may be called concurrently.
+// Peers exchanges requests and messages with the other nodes. *peers.Peers implements it. Its methods may be called concurrently.
 type Peers interface {
+	remote.Peers
 	// Handle registers h as the handler for requests of the given kind from other nodes.
 	Handle(kind string, h peers.Handler)
-	// Ask sends a request to another node and returns its response. ctx always has a deadline.
-	Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error)
 }
 
 var _ Peers = (*peers.Peers)(nil)
@@ -49,12 +48,4 @@ func (s *System) otherNodes() []string {
 		return nil
 	}
 	return s.directory.OtherNodes()
-}
-
-var _ remote.Batcher = (*peers.Peers)(nil)
-
-// batcher returns Config.Peers if that can send batches, and otherwise nil.
-func (s *System) batcher() remote.Batcher {
-	b, _ := s.cfg.Peers.(remote.Batcher)
-	return b
 }

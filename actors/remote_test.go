@@ -21,9 +21,10 @@ import (
 
 // exchange carries requests between the systems in one process. Package cluster/peers tests the real transport.
 type exchange struct {
-	mu       sync.Mutex
-	handlers map[string]peers.Handler // by node and kind
-	cut      map[string]bool
+	mu        sync.Mutex
+	handlers  map[string]peers.Handler // by node and kind
+	cut       map[string]bool
+	listeners sync.Map // by node and kind
 }
 
 // end is one node's endpoint of an exchange.
@@ -36,6 +37,17 @@ func (e end) Handle(kind string, h peers.Handler) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.handlers[e.node+" "+kind] = h
+}
+
+func (e end) Listen(kind string, receive func(from string, body []byte)) {
+	e.listeners.Store(e.node+" "+kind, receive)
+}
+
+func (e end) Tell(node, kind string, body []byte, _ time.Duration) error {
+	if receive, ok := e.listeners.Load(node + " " + kind); ok {
+		receive.(func(string, []byte))(e.node, body)
+	}
+	return nil
 }
 
 func (e end) Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {

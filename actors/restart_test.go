@@ -84,7 +84,7 @@ func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 		}
 	}
 	parked := []*event.Delivery{ds[0], ds[1], ds[4], ds[5], ds[6], ds[9]}
-	_, err = n.journal.Park(t.Context(), parked...) //nolint:staticcheck // As an earlier release did.
+	err = n.storeParked(parked)
 	for _, d := range parked {
 		if d != ds[6] { // it was parked just before a crash
 			err = errors.Join(err, n.journal.Unpark(t.Context(), d.Queued))

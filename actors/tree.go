@@ -24,7 +24,7 @@ func (s *System) wireRuntime() {
 	})
 	s.workers = s.runtime.NewWorkers()
 	s.integrations = &integration.Client{Runtime: s.runtime, Directory: s.directory, Registry: cfg.Registry, Peers: cfg.Peers}
-	s.weddingActors = &wedding.Client{Runtime: s.runtime, Directory: s.directory, Peers: cfg.Peers, Batcher: s.batcher()}
+	s.weddingActors = &wedding.Client{Runtime: s.runtime, Directory: s.directory, Peers: cfg.Peers}
 }
 
 // spawnTree gives each kind of actor its dependencies, and starts the host.
@@ -49,7 +49,7 @@ func (s *System) shardConfig() shard.Config {
 		Runtime:        s.runtime,
 		Directory:      s.directory,
 		Journal:        s.cfg.Journal,
-		Peers:          s.batcher(),
+		Peers:          s.cfg.Peers,
 		Joiner:         s.composer,
 		Remapped:       s.cfg.Registry.Remapped,
 		Window:         s.routing,

@@ -59,6 +59,9 @@ type Event struct {
 	RoutedAgency string `json:"-"`
 	// Caller names the API key or the person that publishes the event, if Source does not.
 	Caller string `json:"-"`
+	// UniqueID makes the log refuse the event, on all its channels, if a recent event has its ID and another [Event.Submission].
+	// Otherwise such an event counts as a duplicate.
+	UniqueID bool `json:"-"`
 	// Current holds the facts of the event's wedding while the event is encoded for a person who may know them.
 	Current *WeddingSummary `json:"-"`
 	// EarlierNotes are those of a message's notes that were written before the cancellation or the reader's removal.

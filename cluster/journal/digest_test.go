@@ -18,6 +18,8 @@ type joinAll struct {
 	joined   [][]uint64
 }
 
+func (*joinAll) Lifted(context.Context, *event.Delivery) bool { return false }
+
 func (g *joinAll) Join(_ context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	one := *ds[len(ds)-1]
 	one.Digest = nil

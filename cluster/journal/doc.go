@@ -109,8 +109,8 @@
 //
 // # Messages between nodes
 //
-// A Topic broadcasts to all nodes, at most once. Shard.Send sends a one-way message to a shard's leaseholder,
-// and Request waits for a response. They all use the log connection and store nothing.
+// A Topic broadcasts to all nodes, at most once. Post sends a one-way message to one node, and carries the batches of package
+// peers. Both use the log connection and store nothing.
 //
 // # Goroutines
 //

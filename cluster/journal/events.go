@@ -20,14 +20,10 @@ type Appended = stream.Ack
 //
 // It fails with a *event.ChannelError, ErrTooLarge, ErrFull, ErrUnavailable, ErrClosed or the context's error.
 // After any of the last four, the event may still have been stored. Appending it again is safe, because it is
-// deduplicated.
+// deduplicated. If ev.UniqueID is set, a duplicate that differs from its original fails with a *ReusedIDError.
 func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error) {
 	return j.events.Append(ctx, ev)
 }
-
-// RefuseReusedIDs returns a context in which Append and AppendAll fail with a *ReusedIDError if a duplicate differs from its
-// original; see [event.Event.Submission]. AppendAll then stores the event on none of its channels.
-func RefuseReusedIDs(ctx context.Context) context.Context { return eventlog.RefuseReusedIDs(ctx) }
 
 // ReusedIDError means that a recent event on the same channel has the same ID and other contents.
 type ReusedIDError = eventlog.ReusedIDError

@@ -329,12 +329,13 @@ func TestCancelledContexts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, call := range map[string]func() error{
-		"Append":        func() error { _, err := j.Append(ctx, newEvent("a:b")); return err },
-		"Enqueue":       func() error { return j.Enqueue(ctx, newDelivery(1, "crm")) },
-		"Park":          func() error { _, err := j.Park(ctx, newDelivery(1, "crm")); return err },
+		"Append":  func() error { _, err := j.Append(ctx, newEvent("a:b")); return err },
+		"Enqueue": func() error { return j.Enqueue(ctx, newDelivery(1, "crm")) },
+		"Queue.Append": func() error {
+			_, err := j.Queue("crm").Append(ctx, "", []*event.Delivery{newDelivery(1, "crm")})
+			return err
+		},
 		"Unpark":        func() error { return j.Unpark(ctx, 1) },
-		"ParkedCount":   func() error { _, err := j.ParkedCount(ctx, "crm"); return err },
-		"ParkedNext":    func() error { _, err := j.ParkedNext(ctx, "crm", 0, 1); return err },
 		"Record":        func() error { return j.Record(ctx, "", newRecord("x")) },
 		"Records":       func() error { _, err := j.Records(ctx, 0, 1, time.Hour); return err },
 		"PurgeRecords":  func() error { return j.PurgeRecords(ctx, 1) },

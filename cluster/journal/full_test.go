@@ -64,34 +64,36 @@ func TestFullStreams(t *testing.T) {
 	awaitSuccess(t, "room to park", func() error { return park(t, j, newDelivery(1, "crm")) })
 }
 
-// If a delivery cannot be parked, no later delivery is parked.
-func TestParkingInAFullStreamKeepsTheOrder(t *testing.T) {
+// If a delivery cannot be stored, no later delivery is.
+func TestAppendingInAFullStreamKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	j := open(t, func(c *journal.Config) { c.WorkBytes = 100_000 })
 	large, small := newDelivery(1, "crm"), newDelivery(2, "crm")
 	large.Body = []byte(`"` + strings.Repeat("x", 150_000) + `"`)
-	if n, err := j.Park(t.Context(), large, small); n != 0 || !errors.Is(err, journal.ErrFull) {
-		t.Errorf("parking: %d, %v, want none and ErrFull", n, err)
+	queue := j.Queue("crm")
+	if stored, err := queue.Append(t.Context(), "", []*event.Delivery{large, small}); len(stored) != 0 || !errors.Is(err, journal.ErrFull) {
+		t.Errorf("appending: %v, %v, want none and ErrFull", stored, err)
 	}
-	if n, err := j.ParkedCount(t.Context(), "crm"); n != 0 || err != nil {
-		t.Errorf("%d were parked behind the one that was refused, %v", n, err)
+	if stored := queuedSeqs(t, j, "crm"); len(stored) != 0 {
+		t.Errorf("%v were stored behind the one that was refused", stored)
 	}
 }
 
-// Park stores as many deliveries as fit and returns their number.
-func TestParkingUntilTheStreamIsFull(t *testing.T) {
+// Append stores as many deliveries as fit and returns their positions.
+func TestAppendingUntilTheStreamIsFull(t *testing.T) {
 	t.Parallel()
 	j := open(t, func(c *journal.Config) { c.WorkBytes = 100_000 })
 	var ds []*event.Delivery
 	for i := range 1000 {
 		ds = append(ds, newDelivery(uint64(i+1), "crm"))
 	}
-	n, err := j.Park(t.Context(), ds...)
+	positions, err := j.Queue("crm").Append(t.Context(), "", ds)
+	n := len(positions)
 	if !errors.Is(err, journal.ErrFull) || n < 50 || n > 900 {
-		t.Fatalf("%d were parked, %v; want some and ErrFull", n, err)
+		t.Fatalf("%d were stored, %v; want some and ErrFull", n, err)
 	}
-	if parked := parkedSeqs(t, j, "crm"); len(parked) != n || parked[0] != 1 || parked[n-1] != uint64(n) {
-		t.Errorf("%d are parked, from %d to %d; want 1 to %d", len(parked), parked[0], parked[len(parked)-1], n)
+	if stored := queuedSeqs(t, j, "crm"); len(stored) != n || stored[0] != 1 || stored[n-1] != uint64(n) {
+		t.Errorf("%d are stored, from %d to %d; want 1 to %d", len(stored), stored[0], stored[len(stored)-1], n)
 	}
 }
 

@@ -36,7 +36,7 @@ func TestClusterHandoverDoesNotStallCalls(t *testing.T) {
 			return err
 		},
 		"enqueue in order": func(ctx context.Context, j *journal.Journal) error {
-			_, _, err := j.EnqueueInOrder(ctx, next(), next(), next())
+			_, err := j.Queue("x").Append(ctx, "", []*event.Delivery{next(), next(), next()})
 			return err
 		},
 		"read what is parked": func(ctx context.Context, j *journal.Journal) error {
@@ -44,7 +44,7 @@ func TestClusterHandoverDoesNotStallCalls(t *testing.T) {
 			return err
 		},
 		"read the last": func(ctx context.Context, j *journal.Journal) error {
-			_, err := j.LastWork(ctx, "x")
+			_, err := j.NewestDead(ctx)
 			return err
 		},
 		"read what is held": func(ctx context.Context, j *journal.Journal) error {

@@ -24,9 +24,6 @@ func (j *Journal) Refuses() error { return j.watchdog.Refuses() }
 // is an early warning that becomes true well before Refuses returns an error.
 func (j *Journal) DiskLow() (left, least int64, low bool) { return j.watchdog.DiskLow() }
 
-// FailedChanged returns a channel that is closed when the result of Failed may have changed.
-func (j *Journal) FailedChanged() <-chan struct{} { return j.watchdog.FailedChanged() }
-
 // Damaged returns an error that wraps ErrDamaged if damage to this node's files has been confirmed since Open, and nil
 // otherwise. It takes no lock.
 func (j *Journal) Damaged() error { return j.checker.Damaged() }

@@ -8,6 +8,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // A replica fails when the disk is too full to finish work, and recovers when there is room for new events.
@@ -26,7 +27,6 @@ func TestFailedWithAFullDisk(t *testing.T) {
 		{j.DiskReserve(), false},
 		{j.DiskReserve() - 1, false},
 	} {
-		changed, before := j.FailedChanged(), j.Failed()
 		free.Store(step.free)
 		j.LookAgain()
 		j.Examine()
@@ -36,23 +36,19 @@ func TestFailedWithAFullDisk(t *testing.T) {
 		if err := j.Refuses(); (err != nil) != (step.free < j.DiskReserve()) {
 			t.Errorf("with %d bytes left new events are refused with %v", step.free, err)
 		}
-		if step.failed != (before != nil) {
-			receive(t, changed)
-		}
 	}
 }
 
-// A node signals FailedChanged when its JetStream stops.
+// A node fails when its JetStream stops.
 func TestClusterNodeReportsStoppedLog(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t, func(c *journal.Config) { c.Logger = c.Logger.Level(zerolog.Disabled) })
 	j := n.nodes[0]
-	changed := j.FailedChanged()
 	if err := j.Failed(); err != nil {
 		t.Fatal(err)
 	}
 	must(t, j.Disable())
-	receive(t, changed)
+	testkit.EventuallyEqual(t, "the node has failed", true, func() bool { return j.Failed() != nil })
 	if err := j.Failed(); !errors.Is(err, journal.ErrStopped) || n.nodes[1].Failed() != nil {
 		t.Errorf("%v, want ErrStopped", err)
 	}

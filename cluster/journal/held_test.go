@@ -24,6 +24,7 @@ func newHeld(seq uint64, integration, recipient string, due time.Time) *event.De
 type joinNone struct{}
 
 func (joinNone) Join(context.Context, []*event.Delivery) (*event.Delivery, error) { return nil, nil }
+func (joinNone) Lifted(context.Context, *event.Delivery) bool                     { return false }
 func (joinNone) Joined(context.Context, []*event.Delivery) error                  { return nil }
 
 func release(t *testing.T, s *ownedShard, now time.Time) time.Time {

@@ -40,7 +40,7 @@ func isUrgent(ev *event.Event) bool { return strings.HasSuffix(ev.ID, "!") }
 func awaitUrgent(t *testing.T, s *ownedShard, want string) (got []*journal.RoutedEvent) {
 	t.Helper()
 	testkit.EventuallyEqual(t, "the urgent events", want, func() string {
-		more, err := s.NextUrgent(t.Context(), 4, isUrgent)
+		more, err := s.NextEarly(t.Context(), 4, 0, isUrgent)
 		must(t, err)
 		got = append(got, more...)
 		slices.SortStableFunc(got, func(a, b *journal.RoutedEvent) int { return strings.Compare(a.Event.Channel, b.Event.Channel) })

@@ -19,17 +19,6 @@ func (j *Journal) HandlePosts(handle func(message []byte), absent func(node stri
 	return j.bus.HandlePosts(handle, absent)
 }
 
-// Request sends a request to the named node over the log connection and returns the response. Nothing is stored.
-// If that node is not listening for requests, there is false and the request was not delivered.
-func (j *Journal) Request(ctx context.Context, node string, request []byte) (answer []byte, there bool, err error) {
-	return j.bus.Request(ctx, node, request)
-}
-
-// HandleRequests calls handle for each request to this node, until the log is closed. handle must not block.
-func (j *Journal) HandleRequests(handle func(request []byte, answer func([]byte) error)) error {
-	return j.bus.HandleRequests(handle)
-}
-
 // Topic is a broadcast channel between nodes over the log connection. Messages are not stored. They arrive at most once, in
 // order for each sender. A Topic is safe for concurrent use.
 type Topic = messaging.Topic

@@ -195,7 +195,7 @@ func checkReadsSkipFinishedDeliveries(t *testing.T, n *trio, readers []*journal.
 	t.Helper()
 	for i := range 300 {
 		done, left := newDelivery(uint64(2*i+1), "crm"), newDelivery(uint64(2*i+2), "crm")
-		_, err := n.nodes[i%3].Park(t.Context(), done, left)
+		err := n.nodes[i%3].Park(t.Context(), done, left)
 		must(t, err)
 		parked, err := readers[i%4].ParkedNext(t.Context(), "crm", 0, 10)
 		if err != nil || len(parked) != 2 || parked[0].Delivery.EventSeq != done.EventSeq || parked[1].Seq <= parked[0].Seq {

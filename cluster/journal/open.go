@@ -192,7 +192,7 @@ func (j *Journal) chooseBackend() {
 // assemble creates the parts that need the streams, the buckets or the number of shards.
 func (j *Journal) assemble() {
 	j.records = &recordlog.Log{Jet: j.jet, Writer: j.conns.Writer, Space: j.space, Disk: j.watchdog.Disk, Upgraded: j.catalog.Upgraded}
-	j.queue = workqueue.New(workqueue.Config{
+	j.Work = workqueue.New(workqueue.Config{
 		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk, Shards: j.catalog.Shards(), Gaps: j.catalog.Gaps,
 	})
 	j.offsets = &offsets.Store{
@@ -206,19 +206,19 @@ func (j *Journal) assemble() {
 		cache = j.follower.Cache
 	}
 	j.shards = shards.New(j.Shards(), shards.Config{
-		Life: j.life, Conns: j.conns, Jet: j.jet, Offsets: j.offsets, Queue: j.queue, Space: j.space, Syncer: j.syncer,
+		Life: j.life, Conns: j.conns, Jet: j.jet, Offsets: j.offsets, Queue: j.Work, Space: j.space, Syncer: j.syncer,
 		Cursors: j.cursors, Cache: cache, Logger: j.log,
 	})
 	j.retention = retention.New(retention.Config{
 		EventAge: j.cfg.EventAge, Capacity: j.plan.Configured[layout.Events], Active: j.removesEvents, Leads: j.leadsRetention,
-		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk, Offsets: j.offsets, Held: j.queue.Held,
+		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk, Offsets: j.offsets, Held: j.Work.Held,
 		Routed: j.buckets.Get(layout.BucketRouted), Follower: j.follower, Statuses: j.catalog.Statuses, Logger: j.log,
 	})
 	j.events = eventlog.New(eventlog.Config{
 		Conns: j.conns, Jet: j.jet, Syncer: j.syncer, Shards: j.catalog.Shards(), Hub: j.hub, Follower: j.follower,
 		Admit: j.watchdog.CheckAppend, WithRoom: j.retention.WithRoom,
 	})
-	j.eraser = &erasure.Eraser{Jet: j.jet, Space: j.space, Syncer: j.syncer, Held: j.queue.Held, Records: j.records, Forget: j.events.Forget}
+	j.eraser = &erasure.Eraser{Jet: j.jet, Space: j.space, Syncer: j.syncer, Held: j.Work.Held, Records: j.records, Forget: j.events.Forget}
 }
 
 // openDirectory locks the directory of an embedded log, and checks its marker.

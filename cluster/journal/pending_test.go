@@ -64,25 +64,20 @@ func TestPendingDeliveryQueries(t *testing.T) {
 		if err := park(t, j, newDelivery(1, "crm"), newDelivery(2, "crm")); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := j.ParkedIntegrations(t.Context(), shard); err != nil || !slices.Equal(got, want) {
+		if got, err := mustShard(t, j, shard).Integrations(t.Context()); err != nil || !slices.Equal(got, want) {
 			t.Errorf("work is parked for %v, %v; want %v", got, err, want)
-		}
-		if seq, err := j.LastWork(t.Context(), "crm"); err != nil || seq != 0 {
-			t.Errorf("the newest work is %d, %v; want none", seq, err)
 		}
 		if err := j.Enqueue(t.Context(), newDelivery(1, "crm"), newDelivery(2, "crm"), newDelivery(1, "slack")); err != nil {
 			t.Fatal(err)
 		}
 		page, err := j.Queue("crm").Read(t.Context(), 0, 10)
 		must(t, err)
-		works := page.Entries[len(page.Entries)-2:] // the parked deliveries come first
-		if seq, err := j.LastWork(t.Context(), "crm"); err != nil || seq != works[1].Seq || works[0].Seq >= works[1].Seq {
-			t.Errorf("the newest work is %d, %v; want %d", seq, err, works[1].Seq)
+		var got []uint64
+		for _, e := range page.Entries {
+			got = append(got, e.Delivery.EventSeq)
 		}
-		for behind, want := range map[uint64]uint64{0: works[0].Seq, works[0].Seq: works[1].Seq, works[1].Seq: 0} {
-			if seq, err := j.NextWork(t.Context(), "crm", behind); err != nil || seq != want {
-				t.Errorf("the next work behind %d is %d, %v; want %d", behind, seq, err, want)
-			}
+		if want := []uint64{1, 2, 1, 2}; !slices.Equal(got, want) { // the parked deliveries come first
+			t.Errorf("the queue has the events %v, want %v", got, want)
 		}
 	})
 }

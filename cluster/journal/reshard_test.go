@@ -41,7 +41,7 @@ func TestRestoreMultipliesShards(t *testing.T) {
 	}
 	for i := range names {
 		add(i)
-		_, err := old.Park(t.Context(), newDelivery(1, integration(i)))
+		err := old.Park(t.Context(), newDelivery(1, integration(i)))
 		must(t, err)
 		enqueue(t, old, newDelivery(2, integration(i)), newDelivery(3, integration(i)))
 		enqueue(t, old, newHeld(4, integration(i), "", dawn), newHeld(5, integration(i), "", dawn.Add(time.Hour)))

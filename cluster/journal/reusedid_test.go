@@ -20,11 +20,12 @@ func TestAReusedIDIsRefused(t *testing.T) {
 // checkReusedID appends an event through one node, and others with its ID through the second.
 func checkReusedID(t *testing.T, first, second *journal.Journal) {
 	t.Helper()
-	ctx := journal.RefuseReusedIDs(t.Context())
+	ctx := t.Context()
 	with := func(eventType, payload string, channels ...string) []*event.Event {
 		all := copies("reused", channels...)
 		for _, ev := range all {
 			ev.Type, ev.Payload = eventType, []byte(payload)
+			ev.UniqueID = true
 		}
 		return all
 	}
@@ -54,7 +55,9 @@ func checkReusedID(t *testing.T, first, second *journal.Journal) {
 	if got := []bool{stored[0].Duplicate, stored[1].Duplicate, stored[2].Duplicate}; !slices.Equal(got, []bool{false, false, true}) {
 		t.Errorf("a repeat on further channels has the duplicates %v", got)
 	}
-	if at, err := second.Append(t.Context(), with(kind, `{}`, "a:1")[0]); err != nil || !at.Duplicate {
-		t.Errorf("without RefuseReusedIDs: got %+v, %v; want a duplicate", at, err)
+	other := with(kind, `{}`, "a:1")[0]
+	other.UniqueID = false
+	if at, err := second.Append(ctx, other); err != nil || !at.Duplicate {
+		t.Errorf("without UniqueID: got %+v, %v; want a duplicate", at, err)
 	}
 }

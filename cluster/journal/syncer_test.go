@@ -192,7 +192,7 @@ func TestWorkIsSyncedAfterItsEvent(t *testing.T) {
 			j, disk := openOnFakeDisk(t, always)
 			ctx := t.Context()
 			inOrder := func(ds ...*event.Delivery) error {
-				_, _, err := j.EnqueueInOrder(ctx, ds...)
+				_, err := j.Queue("crm").Append(ctx, "", ds)
 				return err
 			}
 			for _, c := range []struct {
@@ -311,7 +311,7 @@ func TestFailedSyncLeavesNoDeliveryDurable(t *testing.T) {
 	t.Parallel()
 	j, disk := openOnFakeDisk(t, false)
 	disk.intercept(func(string) error { return syscall.EIO })
-	if stored, _, err := j.EnqueueInOrder(t.Context(), newDelivery(0, "crm")); stored != 0 || !errors.Is(err, syscall.EIO) {
+	if stored, err := j.Queue("crm").Append(t.Context(), "", []*event.Delivery{newDelivery(0, "crm")}); len(stored) != 0 || !errors.Is(err, syscall.EIO) {
 		t.Errorf("EnqueueInOrder = %d, %v; want 0 and EIO", stored, err)
 	}
 }

@@ -99,17 +99,11 @@ func TestWorkRefusesBadIDs(t *testing.T) {
 		if err := j.Enqueue(t.Context(), newDelivery(1, "ok"), newDelivery(1, id)); err == nil {
 			t.Errorf("Enqueue takes integration %q", id)
 		}
-		if err := park(t, j, newDelivery(1, id)); err == nil {
-			t.Errorf("Park takes integration %q", id)
+		if _, err := j.Queue(id).Append(t.Context(), "", []*event.Delivery{newDelivery(1, id)}); err == nil {
+			t.Errorf("Append takes integration %q", id)
 		}
 		if err := j.AddDeadLetter(t.Context(), &event.DeadLetter{Delivery: *newDelivery(1, id)}); err == nil {
 			t.Errorf("AddDeadLetter takes integration %q", id)
-		}
-		if _, err := j.ParkedCount(t.Context(), id); err == nil {
-			t.Errorf("ParkedCount takes integration %q", id)
-		}
-		if _, err := j.ParkedNext(t.Context(), id, 0, 1); err == nil {
-			t.Errorf("ParkedNext takes integration %q", id)
 		}
 		if _, err := j.DeadLetters(t.Context(), journal.DeadQuery{Integration: id}); err == nil && id != "" {
 			t.Errorf("DeadLetters takes integration %q", id)
@@ -124,8 +118,18 @@ func TestWorkRefusesBadIDs(t *testing.T) {
 
 func park(t *testing.T, j *journal.Journal, ds ...*event.Delivery) error {
 	t.Helper()
-	_, err := j.Park(t.Context(), ds...)
-	return err
+	return j.Park(t.Context(), ds...)
+}
+
+// queuedSeqs returns the event sequences of the deliveries in an integration's queue, in order.
+func queuedSeqs(t *testing.T, j *journal.Journal, integration string) (seqs []uint64) {
+	t.Helper()
+	page, err := j.Queue(integration).Read(t.Context(), 0, 1000)
+	must(t, err)
+	for _, e := range page.Entries {
+		seqs = append(seqs, e.Delivery.EventSeq)
+	}
+	return seqs
 }
 
 // parkedSeqs returns the event sequences of the parked deliveries, in order.
@@ -147,8 +151,8 @@ func parkedSeqs(t *testing.T, j *journal.Journal, integration string) []uint64 {
 	}
 }
 
-// A delivery that is parked again after a crash keeps its position. Large inputs are split into several batches.
-func TestParkingAgain(t *testing.T) {
+// A delivery that is appended again after a crash keeps its position. Large inputs are split into several batches.
+func TestAppendingAgain(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
@@ -160,12 +164,12 @@ func TestParkingAgain(t *testing.T) {
 			ds, want = append(ds, d), append(want, d.EventSeq)
 		}
 		for _, some := range [][]*event.Delivery{ds[:5], ds[:30], ds} {
-			if n, err := j.Park(t.Context(), some...); n != len(some) || err != nil {
-				t.Fatalf("%d of %d were parked, %v", n, len(some), err)
+			if stored, err := j.Queue("crm").Append(t.Context(), "", some); len(stored) != len(some) || err != nil {
+				t.Fatalf("%d of %d were stored, %v", len(stored), len(some), err)
 			}
 		}
-		if got := parkedSeqs(t, j, "crm"); !slices.Equal(got, want) {
-			t.Errorf("parked are %v, want %v", got, want)
+		if got := queuedSeqs(t, j, "crm"); !slices.Equal(got, want) {
+			t.Errorf("the queue has %v, want %v", got, want)
 		}
 	})
 }

@@ -127,7 +127,7 @@ func TestLostRequestIsNoticed(t *testing.T) {
 	})
 }
 
-func TestLogWithoutPostsCarriesOneWayMessages(t *testing.T) {
+func TestOneWayMessagesArriveBeforeALaterRequest(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := &network{}

@@ -2,7 +2,6 @@ package peers
 
 import (
 	"cmp"
-	"crypto/tls"
 	"errors"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,20 +12,8 @@ import (
 type Config struct {
 	// Node is the name of this node.
 	Node string
-	// Host was the address to listen on.
-	//
-	// Deprecated: Host has no effect, because requests travel over the log connection.
-	Host string
-	// Advertise was the host at which other nodes reached this node.
-	//
-	// Deprecated: Advertise has no effect, because requests travel over the log connection.
-	Advertise string
 	// Resolve returns the value of [Peers.Addr] on the named node, or false if that node is not a member.
 	Resolve func(node string) (addr string, ok bool)
-	// TLS secured direct connections between nodes.
-	//
-	// Deprecated: TLS has no effect. Configure TLS on the log connection instead.
-	TLS *tls.Config
 	// Errors maps wire codes to sentinel errors. If a handler returns one of them, errors.Is finds it in the
 	// error that Ask returns.
 	Errors map[string]error

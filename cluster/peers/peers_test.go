@@ -31,39 +31,35 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 type network struct {
 	addrs     sync.Map // node name to Addr
 	receivers sync.Map // node name to receiver
+	absent    sync.Map // node name to the function that it gave to HandlePosts
 }
 
-type receiver = func(request []byte, answer func([]byte) error)
+type receiver = func(message []byte)
 
 // link is one node's connection to a network.
 type link struct {
 	*network
 	node string
-	err  error // returned by every Request, if set
+	err  error // returned by every Post, if set
 }
 
-func (l link) HandleRequests(handle receiver) error {
+func (l link) HandlePosts(handle receiver, absent func(node string)) error {
 	l.receivers.Store(l.node, handle)
+	l.absent.Store(l.node, absent)
 	return nil
 }
 
-func (l link) Request(ctx context.Context, node string, request []byte) ([]byte, bool, error) {
+func (l link) Post(to string, message []byte) error {
 	if l.err != nil {
-		return nil, true, l.err
+		return l.err
 	}
-	found, _ := l.receivers.Load(node)
-	handle, ok := found.(receiver)
-	if !ok {
-		return nil, false, nil
+	node, _, _ := strings.Cut(to, ".")
+	if handle, ok := l.receivers.Load(node); ok {
+		handle.(receiver)(message)
+	} else if absent, ok := l.absent.Load(l.node); ok {
+		absent.(func(string))(to)
 	}
-	responses := make(chan []byte, 1)
-	handle(request, func(data []byte) error { responses <- data; return nil })
-	select {
-	case data := <-responses:
-		return data, true, nil
-	case <-ctx.Done():
-		return nil, true, ctx.Err()
-	}
+	return nil
 }
 
 type testNode struct {
@@ -246,7 +242,7 @@ func TestOutstandingRequestFailsWhenTheNodeGoesAway(t *testing.T) {
 		a := n.start(t, "a")
 		for name, fault := range map[string]func(){
 			"killed":    func() { n.receivers.Delete("b") },
-			"frozen":    func() { n.receivers.Store("b", func([]byte, func([]byte) error) {}) },
+			"frozen":    func() { n.receivers.Store("b", func([]byte) {}) },
 			"restarted": func() { n.start(t, "b") },
 		} {
 			n.start(t, "b")
@@ -270,9 +266,9 @@ type laggingLink struct {
 	since time.Time
 }
 
-func (l laggingLink) Request(_ context.Context, node string, request []byte) ([]byte, bool, error) {
-	time.AfterFunc(min(time.Since(l.since), 4*time.Second), func() { _, _, _ = l.link.Request(context.Background(), node, request) })
-	return nil, true, nil
+func (l laggingLink) Post(to string, message []byte) error {
+	time.AfterFunc(min(time.Since(l.since), 4*time.Second), func() { _ = l.link.Post(to, message) })
+	return nil
 }
 
 func TestANodeThatRespondsToOtherRequestsIsReachable(t *testing.T) {

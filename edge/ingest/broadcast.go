@@ -33,7 +33,7 @@ type Outcome struct {
 // not confirm an event, the later events that are linked to it by shared channels are not attempted, so that a
 // retry preserves the order.
 func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
-	ctx = journal.RefuseReusedIDs(journal.Patient(ctx))
+	ctx = journal.Patient(ctx)
 	outcomes := make([]Outcome, len(all))
 	spans := make([]tracing.Span, len(all))
 	copies := make([]channelCopy, 0, len(all))
@@ -46,6 +46,7 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 			outcomes[i].Refused = rej
 			continue
 		}
+		a.event.UniqueID = true
 		if len(b.Channels) > 1 && (a.statesWedding || a.event.WeddingID != "") {
 			a.event.Copies = len(b.Channels)
 		}

@@ -108,9 +108,7 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	if rej != nil {
 		return Receipt{}, rej
 	}
-	if d.choosesID() {
-		ctx = journal.RefuseReusedIDs(ctx)
-	}
+	ev.UniqueID = d.choosesID()
 	start := time.Now()
 	done, err := in.cfg.Log.Append(ctx, ev)
 	if err != nil {

@@ -20,10 +20,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-var (
-	_ journal.Joiner = (*Composer)(nil)
-	_ journal.Lifter = (*Composer)(nil)
-)
+var _ journal.Joiner = (*Composer)(nil)
 
 // maxEvents limits the events in one message, so that they all fit in the reference that a bounce quotes.
 const maxEvents = 34

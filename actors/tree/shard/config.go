@@ -20,7 +20,7 @@ type Config struct {
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
 	Journal   *journal.Journal
-	Peers     remote.Batcher         // nil if there are no other nodes, or they cannot be reached in batches
+	Peers     remote.Peers           // nil if there are no other nodes
 	Joiner    journal.Joiner         // combines held deliveries when they are released
 	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes
 	Window    *admission.Window      // admits the events to routing

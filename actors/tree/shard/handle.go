@@ -49,12 +49,6 @@ func Open(ctx context.Context, cfg *Config, number int, lease *journal.Lease) (*
 	}
 	h.leases.set(lease)
 	h.own = cfg.Runtime.NewLeasehold(number, lease.Epoch, &h.leases)
-	if err := h.listenUnbatched(ctx); err != nil {
-		h.own.Drain()
-		h.own.Workers.Cancel()
-		queue.Close()
-		return nil, err
-	}
 	return h, nil
 }
 

@@ -62,16 +62,11 @@ func (h *Handle) refuse(link core.Link) {
 
 // post sends a message to the node that has a shard's lease. It returns false if there is none.
 func (h *Handle) post(shard int, l peerMessage) bool {
-	switch node := h.cfg.Journal.Leases().Holder(journal.ShardLease(shard)); {
-	case h.cfg.Journal.Alone():
+	node := h.cfg.Journal.Leases().Holder(journal.ShardLease(shard))
+	if h.cfg.Peers == nil || node == "" {
 		return false
-	case h.cfg.Peers == nil:
-		h.postUnbatched(shard, l)
-	case node == "":
-		return false
-	default:
-		h.cfg.tell(node, l)
 	}
+	h.cfg.tell(node, l)
 	return true
 }
 

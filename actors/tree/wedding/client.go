@@ -41,8 +41,7 @@ func withTimeout(ctx context.Context, request keeper.Request, timeout time.Durat
 type Client struct {
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
-	Peers     remote.Asker   // nil if there are no other nodes
-	Batcher   remote.Batcher // Peers, if it can send batches
+	Peers     remote.Peers // nil if there are no other nodes
 
 	saves keeper.RemoteSaves
 }
@@ -69,7 +68,7 @@ func (c *Client) askOnce(ctx context.Context, id string, request keeper.Request)
 	ctx, cancel := withTimeout(ctx, request, remoteTimeout)
 	defer cancel()
 	ask := c.askJSON
-	if c.Batcher != nil && c.Batcher.Batches(leaseholder) && keeper.IsFrequent(request) {
+	if keeper.IsFrequent(request) {
 		ask = c.askBinary
 	}
 	result, err := ask(ctx, leaseholder, id, request)

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/tree/treetest"
 	"github.com/wedsync/wedsync/actors/tree/wedding"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
 // failingNode owns the only shard, and fails every request.
@@ -20,6 +21,9 @@ type failingNode struct{ err error }
 func (failingNode) Shards() int        { return 1 }
 func (failingNode) ShardOf(string) int { return 0 }
 func (failingNode) Owner(int) string   { return "there" }
+
+func (failingNode) Tell(string, string, []byte, time.Duration) error { return nil }
+func (failingNode) Listen(string, func(string, []byte))              {}
 
 func (n failingNode) Ask(context.Context, string, string, []byte) ([]byte, error) { return nil, n.err }
 
@@ -69,7 +73,8 @@ func (n *lateNode) Ask(ctx context.Context, _, _ string, _ []byte) ([]byte, erro
 	}
 	select {
 	case <-time.After(30 * time.Second):
-		return []byte("{}"), n.err
+		response, _ := remote.Marshal(keeper.Result{})
+		return response, n.err
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

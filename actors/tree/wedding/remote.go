@@ -19,15 +19,12 @@ const (
 // Serve handles the messages from the Clients of other nodes. An unknown or invalid command reaches no actor.
 func (c *Client) Serve(handle func(kind string, h peers.Handler)) {
 	handle(kindCommand, func(ctx context.Context, from string, body []byte) ([]byte, error) {
-		if c.Batcher == nil || bytes.HasPrefix(body, []byte("{")) {
+		if bytes.HasPrefix(body, []byte("{")) {
 			return c.serveJSON(ctx, body)
 		}
 		return c.serveBinary(ctx, from, body)
 	})
-	if c.Batcher == nil {
-		return
-	}
-	c.Batcher.Listen(kindSaved, func(_ string, body []byte) {
+	c.Peers.Listen(kindSaved, func(_ string, body []byte) {
 		var notice keeper.SaveResult
 		if remote.Unmarshal(body, &notice) == nil {
 			c.saves.Finish(notice)
@@ -80,8 +77,8 @@ func (c *Client) serveBinary(ctx context.Context, from string, body []byte) ([]b
 		return nil, err
 	}
 	result.AnnounceSave(from, func(notice keeper.SaveResult) {
-		data, _ := remote.Marshal(notice)            // numbers always encode
-		_ = c.Batcher.Tell(from, kindSaved, data, 0) // without it, that node asks for a checkpoint
+		data, _ := remote.Marshal(notice)          // numbers always encode
+		_ = c.Peers.Tell(from, kindSaved, data, 0) // without it, that node asks for a checkpoint
 	})
 	return remote.Marshal(result)
 }

@@ -1,17 +1,6 @@
 package remote
 
-import (
-	"time"
-
-	"github.com/fxamacker/cbor/v2"
-)
-
-// Batcher sends one-way messages to other nodes. *peers.Peers implements it, and documents the methods.
-type Batcher interface {
-	Batches(node string) bool
-	Tell(node, kind string, body []byte, within time.Duration) error
-	Listen(kind string, receive func(from string, body []byte))
-}
+import "github.com/fxamacker/cbor/v2"
 
 // The options are valid, so there are no errors.
 var (

@@ -4,6 +4,7 @@ package remote
 import (
 	"context"
 	"encoding/json"
+	"time"
 
 	"github.com/wedsync/wedsync/cluster/job"
 )
@@ -11,6 +12,13 @@ import (
 // Asker sends a request to another node and returns its response.
 type Asker interface {
 	Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error)
+}
+
+// Peers sends requests and one-way messages to other nodes. *peers.Peers implements it, and documents the methods.
+type Peers interface {
+	Asker
+	Tell(node, kind string, body []byte, within time.Duration) error
+	Listen(kind string, receive func(from string, body []byte))
 }
 
 // Ask sends a request to another node as JSON, and decodes the response.

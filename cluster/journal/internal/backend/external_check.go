@@ -211,7 +211,7 @@ func (e unsuitableError) Unwrap() []error {
 // subjects returns the subjects that the nodes publish and subscribe to.
 func (b *External) subjects() (publish, subscribe []string) {
 	between := []string{
-		"_INBOX.>", "shard.*", messaging.PostPrefix + ">", messaging.RequestPrefix + "*", messaging.TopicPrefix + ">", weddingstore.ChangedPrefix + "*", held.NoticePrefix + ">",
+		"_INBOX.>", messaging.PostPrefix + ">", messaging.TopicPrefix + ">", weddingstore.ChangedPrefix + "*", held.NoticePrefix + ">",
 		evsubject.LivePrefix + ">", live.ControlPrefix + ">",
 	}
 	publish = append([]string{"$JS.FC.>", "$JS.SNAPSHOT.>", "$JS.API.DIRECT.GET.>", "$JS.API.CONSUMER.CREATE.>", layout.KeysOf(layout.BucketMarker)}, between...)
@@ -224,5 +224,5 @@ func (b *External) subjects() (publish, subscribe []string) {
 	for _, c := range b.Plan.Buckets() {
 		publish = append(publish, layout.KeysOf(c.Bucket))
 	}
-	return publish, append(between, "bounced.>", messaging.ReturnPrefix+">", natsconn.StreamElected+"*")
+	return publish, append(between, messaging.ReturnPrefix+">", natsconn.StreamElected+"*")
 }

@@ -22,16 +22,9 @@ func (e *ReusedIDError) Error() string {
 	return fmt.Sprintf("a different event with the id %s was published on %s in the last ten minutes", e.ID, e.Channel)
 }
 
-type refusesReuse struct{}
-
-// RefuseReusedIDs returns a context in which an append compares each duplicate with its original.
-func RefuseReusedIDs(ctx context.Context) context.Context {
-	return context.WithValue(ctx, refusesReuse{}, true)
-}
-
 // checkDuplicate returns a *ReusedIDError if the log has taken an event for a duplicate of a different one.
 func (el *Log) checkDuplicate(ctx context.Context, ev *event.Event, at stream.Ack) error {
-	if !at.Duplicate || ctx.Value(refusesReuse{}) == nil {
+	if !at.Duplicate || !ev.UniqueID {
 		return nil
 	}
 	switch original, err := el.EventAt(ctx, at.Seq); {
@@ -47,11 +40,8 @@ func (el *Log) checkDuplicate(ctx context.Context, ev *event.Event, at stream.Ac
 
 // checkCopies checks the first of some copies whose ID is taken, so that an event that will be refused reaches no other channel.
 func (el *Log) checkCopies(ctx context.Context, copies []encodedEvent) error {
-	if ctx.Value(refusesReuse{}) == nil {
-		return nil
-	}
 	for _, e := range copies {
-		if el.isTaken(ctx, e) {
+		if e.UniqueID && el.isTaken(ctx, e) {
 			_, err := el.writeEvent(ctx, e, false)
 			return err
 		}

@@ -68,9 +68,6 @@ func (w *Watchdog) DiskLow() (left, least int64, low bool) {
 	return left, w.Disk.Reserve, left < lowDisk*w.Disk.Reserve
 }
 
-// FailedChanged returns a channel that is closed when the result of Failed may have changed.
-func (w *Watchdog) FailedChanged() <-chan struct{} { return w.failedChanged.Wait() }
-
 // UpdateFailed checks whether this node's replica works. After a full disk, the replica counts as working again
 // only when there is enough space for new events.
 func (w *Watchdog) UpdateFailed() {
@@ -78,10 +75,7 @@ func (w *Watchdog) UpdateFailed() {
 	if w.failed.Load() {
 		room = datadir.BeginWork
 	}
-	failed := w.Stopped() != nil || w.Disk.Check(room) != nil
-	if w.failed.Swap(failed) != failed {
-		w.failedChanged.Notify()
-	}
+	w.failed.Store(w.Stopped() != nil || w.Disk.Check(room) != nil)
 }
 
 // SpareDisk returns the bytes that new replicas may use before the disk counts as low, and whether this node's replicas

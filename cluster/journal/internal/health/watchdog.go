@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -26,14 +25,13 @@ type Watchdog struct {
 	Enabled  func() bool          // reports whether the embedded server runs JetStream; nil without that server
 	SyncFile func(*os.File) error // replaces (*os.File).Sync in tests
 
-	failed        atomic.Bool   // this node's replica has failed
-	failedChanged signal.Signal // failed has changed
-	probe         datadir.Probe
-	Filter        natsserver.ConnFilter
-	writeErr      atomic.Pointer[error] // the server's first write error
-	syncErr       atomic.Pointer[error] // a single node's failed sync
-	exclusion     atomic.Pointer[Exclusion]
-	stalledSyncs  atomic.Int32
+	failed       atomic.Bool // this node's replica has failed
+	probe        datadir.Probe
+	Filter       natsserver.ConnFilter
+	writeErr     atomic.Pointer[error] // the server's first write error
+	syncErr      atomic.Pointer[error] // a single node's failed sync
+	exclusion    atomic.Pointer[Exclusion]
+	stalledSyncs atomic.Int32
 }
 
 const (
@@ -95,12 +93,8 @@ func (w *Watchdog) SyncFailed(err error) {
 // Exclude applies the verdicts of the nodes, including this one, until the next call.
 func (w *Watchdog) Exclude(e Exclusion) {
 	self := w.Node
-	wasUnfit := w.Unfit(self)
 	w.exclusion.Store(&e)
 	w.Filter.Set(natsserver.FilterRules{NoClients: w.Unfit(self), NoRoutes: w.CutOff(self), NoRoutesTo: e.CutOff})
-	if w.Unfit(self) != wasUnfit {
-		w.failedChanged.Notify()
-	}
 }
 
 // Fsync syncs a file, and counts the sync while it is stalled.

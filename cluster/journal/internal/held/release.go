@@ -60,17 +60,9 @@ type Joiner interface {
 	// Joined records that a digest has replaced these deliveries, which have their DigestID set. It may be called more than
 	// once for them.
 	Joined(ctx context.Context, ds []*event.Delivery) error
-}
-
-// Lifter is an optional method of a Joiner. It lets Release move deliveries before they are due.
-type Lifter interface {
-	// Lifted reports whether the rule that holds a delivery has been removed. d may have no body.
+	// Lifted reports whether the rule that delays a delivery has been removed, so that Release may move it before it is due.
+	// d may have no body.
 	Lifted(ctx context.Context, d *event.Delivery) bool
-}
-
-func lifted(ctx context.Context, joiner Joiner, d *event.Delivery) bool {
-	lifter, ok := joiner.(Lifter)
-	return ok && lifter.Lifted(ctx, d)
 }
 
 // Release moves the held deliveries that are due into the work queue. It keeps the order of each lane and
@@ -128,7 +120,7 @@ func (s *Shard) releaseEarly(ctx context.Context, now time.Time, joiner Joiner) 
 // free reports whether an entry may be released before it is due. If that is because its rule has been removed, early
 // is now.
 func (e *heldEntry) free(ctx context.Context, now time.Time, joiner Joiner) (free bool, early time.Time) {
-	if e.first != nil && lifted(ctx, joiner, e.first) {
+	if e.first != nil && joiner.Lifted(ctx, e.first) {
 		return true, now
 	}
 	return e.over(e.first, now), time.Time{}
@@ -167,7 +159,7 @@ func (s *Shard) release(ctx context.Context, e *heldEntry, joiner Joiner, early 
 			if early.IsZero() {
 				break
 			}
-			if h.Delivery.NotBefore = early.UTC(); lifted(ctx, joiner, h.Delivery) {
+			if h.Delivery.NotBefore = early.UTC(); joiner.Lifted(ctx, h.Delivery) {
 				h.Delivery.Quiet = nil
 			}
 		}

@@ -3,8 +3,6 @@
 package messaging
 
 import (
-	"context"
-	"errors"
 	"strings"
 
 	"github.com/nats-io/nats.go"
@@ -48,28 +46,4 @@ func (b *Bus) HandlePosts(handle func(message []byte), absent func(node string))
 		_, err = b.Conns.Pub.Subscribe(returned+">", func(m *nats.Msg) { absent(strings.TrimPrefix(m.Subject, returned)) })
 	}
 	return b.Conns.Fail("subscribing to posts from other nodes", err)
-}
-
-// RequestPrefix precedes a node's name in the subject of requests to that node.
-const RequestPrefix = "request."
-
-// Request sends a request to the named node over the log connection and returns the response.
-func (b *Bus) Request(ctx context.Context, node string, request []byte) (answer []byte, there bool, err error) {
-	m, err := b.Conns.Query.RequestWithContext(ctx, RequestPrefix+node, request)
-	if errors.Is(err, nats.ErrNoResponders) {
-		return nil, false, nil
-	}
-	if err != nil {
-		return nil, true, b.Conns.Fail("sending a request to node "+node, err)
-	}
-	return m.Data, true, nil
-}
-
-// HandleRequests calls handle for each request to this node, until the log is closed.
-func (b *Bus) HandleRequests(handle func(request []byte, answer func([]byte) error)) error {
-	_, err := b.Conns.Sub.Subscribe(RequestPrefix+b.Node, func(m *nats.Msg) { handle(m.Data, m.Respond) })
-	if err == nil {
-		err = b.Conns.Sub.FlushTimeout(jsclient.Timeout) // make sure that the server knows of the subscription
-	}
-	return b.Conns.Fail("subscribing to requests from other nodes", err)
 }

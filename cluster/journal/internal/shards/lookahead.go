@@ -32,11 +32,6 @@ type unreadChannel struct {
 	lastUrgent  uint64 // 0 unless it is in lookahead.urgent
 }
 
-// NextUrgent is like NextEarly, without light events.
-func (s *Shard) NextUrgent(ctx context.Context, limit int, urgent func(*event.Event) bool) ([]*RoutedEvent, error) {
-	return s.NextEarly(ctx, limit, 0, urgent)
-}
-
 // NextEarly returns up to limit events before their turn: those for which urgent returns true, and the earlier events of their
 // channels. Up to light of them may instead be events that are neither heavy nor bulk work, and whose channels have no backlog.
 //

@@ -112,7 +112,6 @@ func (set *Set) takeOver(ctx context.Context, n int, l *lease.Lease) (_ *Shard, 
 	} else {
 		s.events.buffer, s.queued.buffer = set.newEvents.open(n, s.routed.Tip+1), set.newWork.open(n, s.nextQueued)
 	}
-	s.work = newWorkReader(s)
 	heldFilter, heldRead := held.Cursor(s.heldShard)
 	context.AfterFunc(s.life, set.Cursors.Open(layout.Events, s.events.filter, s.eventsPassed.Load))
 	context.AfterFunc(s.life, set.Cursors.Open(layout.Work, s.queued.filter, s.queuedPassed.Load))

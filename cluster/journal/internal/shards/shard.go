@@ -4,12 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
-
-	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/backoff"
@@ -22,11 +18,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Recorded reports whether a record with the given id is known to be stored already.
-//
-// Deprecated: It returns false. Store the record again; the log and the recorder discard duplicates.
-func (e *RoutedEvent) Recorded(string) bool { return false }
-
 // Shard hands out the work of one shard. journal.Shard says which methods may run concurrently.
 type Shard struct {
 	number int
@@ -36,7 +27,6 @@ type Shard struct {
 	events *reader
 	ahead  lookahead
 	queued *reader // of new entries in the work queue, without their bodies
-	work   *workReader
 	*heldShard
 
 	nextQueued uint64 // where queued continues
@@ -69,10 +59,7 @@ func (s *Shard) Close() {
 		if !s.lease.Valid() { // the next leaseholder does not wait for the final save
 			limit = 0
 		}
-		var saving sync.WaitGroup
-		saving.Go(func() { s.routed.Close(limit) })
-		saving.Go(func() { s.work.close(limit) })
-		saving.Wait()
+		s.routed.Close(limit)
 	})
 }
 
@@ -209,53 +196,3 @@ func (s *Shard) Integrations(ctx context.Context) ([]string, error) {
 
 // heldShard gives a Shard the methods Release, ReleaseDue, Earlier and HeldCounts.
 type heldShard = held.Shard
-
-func mailboxSubject(shard int) string { return "shard." + strconv.Itoa(shard) }
-
-// bouncePrefix returns the prefix of the subjects on which the server reports this shard's undelivered messages.
-func (s *Shard) bouncePrefix() string {
-	return "bounced." + s.set.Conns.ID + "." + strconv.Itoa(s.number) + "."
-}
-
-// Listen calls receive for each message that another node sends to this shard, until the shard is closed. It calls
-// bounce with the tag of each message from this shard that found no listener. Neither function may block. Call Listen
-// at most once.
-func (s *Shard) Listen(ctx context.Context, receive func(message []byte), bounce func(tag string)) error {
-	if s.set.Jet.Alone {
-		return nil
-	}
-	const doing = "subscribing to messages from other nodes"
-	prefix := s.bouncePrefix()
-	// The server reports a bounce on the connection that sent the message.
-	if err := s.subscribe(s.set.Conns.Pub, prefix+">", func(m *nats.Msg) { bounce(strings.TrimPrefix(m.Subject, prefix)) }); err != nil {
-		return s.set.Jet.Fail(doing, err)
-	}
-	if err := s.subscribe(s.set.Conns.Sub, mailboxSubject(s.number), func(m *nats.Msg) { receive(m.Data) }); err != nil {
-		return s.set.Jet.Fail(doing, err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, offsets.TakeOverTry)
-	defer cancel()
-	return s.set.Jet.Fail(doing, s.set.Conns.Sub.FlushWithContext(ctx))
-}
-
-// subscribe adds a subscription that ends when the shard is closed.
-func (s *Shard) subscribe(nc *nats.Conn, subject string, handle nats.MsgHandler) error {
-	sub, err := nc.Subscribe(subject, handle)
-	if err == nil {
-		context.AfterFunc(s.life, func() { _ = sub.Unsubscribe() })
-	}
-	return err
-}
-
-// Send sends a message to the node that listens for a shard. The message is not stored and may be lost. If tag is not
-// empty and no node listens, the bounce function of Listen gets it. A tag must be valid as the end of a NATS subject.
-func (s *Shard) Send(shard int, message []byte, tag string) error {
-	if s.set.Jet.Alone {
-		return nil
-	}
-	m := &nats.Msg{Subject: mailboxSubject(shard), Data: message}
-	if tag != "" {
-		m.Reply = s.bouncePrefix() + tag
-	}
-	return s.set.Jet.Fail("sending to shard "+strconv.Itoa(shard), s.set.Conns.Pub.PublishMsg(m))
-}

@@ -37,6 +37,7 @@ func (c *Cache) Expect(ev *event.Event, data []byte, p *shardbuffer.Publication)
 		return func() {} // it is stored as null, so the decoded event would differ
 	}
 	own := *ev
+	own.UniqueID = false                  // it is not stored
 	own.Payload = bytes.Clone(ev.Payload) // the caller may reuse its buffer
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -20,7 +20,7 @@ import (
 
 // Queue is one integration's part of the work queue; see journal.Queue.
 //
-// Earlier releases moved the deliveries that did not fit in memory to a separate list (see Store.Park). Read merges that list
+// Earlier releases moved the deliveries that did not fit in memory to a separate list. Read merges that list
 // back in.
 type Queue struct {
 	store       *Store
