@@ -215,7 +215,7 @@ func TestScrubCoversSecondWeddingsAndConflicts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if w.Scrub(who, time.Now()); len(w.CoupleIDs) != c.couples || len(w.Notices) != c.notices {
+		if w.Privacy().Scrub(who, time.Now()); len(w.CoupleIDs) != c.couples || len(w.Notices) != c.notices {
 			t.Errorf("after %+v: %+v", c, w)
 		}
 	}

@@ -30,7 +30,7 @@ func (k *Keeper) link(ctx context.Context, s *facts.Statement) (result Result, e
 		case k.sharesCouplesNumber(n, names[len(names)-1]):
 			k.w.Learn(n, true)
 		case !k.w.HasRoomForAlias():
-			k.w.NoteSurplus(wedding.LimitAliases, n.ID, s)
+			k.w.Problems.NoteSurplus(wedding.LimitAliases, n.ID, s)
 		default:
 			if result, err = k.addName(ctx, s, n); result.Redirect != "" || err != nil {
 				return result, err

@@ -207,7 +207,7 @@ func (k *Keeper) mergeUnlessPatched(ctx context.Context, statements []*facts.Sta
 }
 
 // alert adds the notices about conflicts that are due, and sets the timer for any others.
-func (k *Keeper) alert() { k.wakeBy(k.w.Alert(k.Now())) }
+func (k *Keeper) alert() { k.wakeBy(k.w.Conflicts().Alert(k.Now())) }
 
 // wakeBy makes the wedding due at a time, unless that is zero or it is due earlier.
 func (k *Keeper) wakeBy(at time.Time) {

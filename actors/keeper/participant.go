@@ -39,7 +39,7 @@ func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingNam
 // seeOff notifies and keeps track of the people on an earlier roster who have left.
 func (k *Keeper) seeOff(roster []team.Participant, notify *bool) {
 	dir := k.Directory()
-	k.w.NoteRemoved(dir, roster, k.Now())
+	k.w.NoteRemoved(roster, k.Now())
 	k.w.Messenger().TellRemoved(k.w.Bind(dir), roster, notify, k.Now())
 }
 

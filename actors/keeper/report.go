@@ -95,7 +95,7 @@ type Checkpoint struct {
 
 func (c *Checkpoint) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	lost := c.Report
-	lost.To = k.w.Unreported(&c.Report)
+	lost.To = k.w.Recipients.Unreported(c.Report.To, c.Report.Content)
 	if len(lost.To) > 0 {
 		return k.report(ctx, &lost)
 	}

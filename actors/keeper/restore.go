@@ -42,7 +42,7 @@ func (*Review) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 	if err := k.forgetLost(ctx); err != nil {
 		return Result{}, err
 	}
-	reviewed := k.w.Review()
+	reviewed := k.w.Recovery.Review()
 	if reviewed {
 		k.reschedule()
 	}

@@ -15,7 +15,7 @@ import (
 // isProposal reports whether an event only proposes a change.
 func isProposal(ev *event.Event) bool { return strings.HasPrefix(ev.Channel, event.ProposalsChannel) }
 
-// Screen returns the result of [wedding.Wedding.Screen]. It leaves a stranger's event as it is. If the wedding cannot be
+// Screen returns the result of [wedding.Screener.Screen]. It leaves a stranger's event as it is. If the wedding cannot be
 // read, every value that the sender may not set counts as a change.
 func (s *Service) Screen(ctx context.Context, ev *event.Event) *event.Event {
 	hasOwners := len(s.factOwners("")) > 0 || s.Index.HasAgencies()
@@ -33,7 +33,7 @@ func (s *Service) Screen(ctx context.Context, ev *event.Event) *event.Event {
 	if w == nil {
 		return nil
 	}
-	return w.Screen(ev, st)
+	return w.Screener().Screen(ev, st)
 }
 
 // isProducts reports whether an event is known to come from the product, without looking for its wedding.

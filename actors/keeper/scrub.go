@@ -37,8 +37,8 @@ func (s *Scrub) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	if err != nil {
 		return Result{}, err
 	}
-	k.w.Forget(k.Directory(), who)
-	k.w.Scrub(who, k.Now())
+	k.w.Privacy().Forget(k.Directory(), who)
+	k.w.Privacy().Scrub(who, k.Now())
 	return Result{}, k.verify(ctx)
 }
 

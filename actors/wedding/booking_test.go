@@ -39,7 +39,7 @@ func (s *stage) book(by speaker, status, fields string) event.Content {
 		Payload: json.RawMessage("{" + fields + "}"), OccurredAt: s.now, AcceptedAt: s.now,
 	}, nil)
 	s.Merge(s.now, st)
-	s.Alert(s.now)
+	s.Conflicts().Alert(s.now)
 	return s.Interpret(st).Content("w")
 }
 
@@ -370,8 +370,8 @@ func TestACancellationWithoutAnIDSparesASharedBooking(t *testing.T) {
 	s := sharedBookingStage(t)
 	s.book(byFlorist, "cancelled", "")
 	s.wantAbsent()
-	if got := s.Conflicts(); len(got) != 1 || got[0].Participant != "florist" || !s.DismissConflict(got[0].Fact) || len(s.Conflicts()) > 0 {
-		t.Errorf("the conflicts are %+v, and then %+v", got, s.Conflicts())
+	if got := s.Conflicts().All(); len(got) != 1 || got[0].Participant != "florist" || !s.Conflicts().Dismiss(got[0].Fact) || len(s.Conflicts().All()) > 0 {
+		t.Errorf("the conflicts are %+v, and then %+v", got, s.Conflicts().All())
 	}
 	s.book(byFlorist, "confirmed", "")
 	s.book(byFlorist, "cancelled", "")
@@ -386,7 +386,7 @@ func TestThePlannerChangesOneOfTwoBookingsWithAnID(t *testing.T) {
 		s := duetStage(t)
 		s.book(byFlorist, "confirmed", `"bookingId":"1001"`)
 		s.book(byBand, "confirmed", `"bookingId":"1001"`)
-		s.apply(s.OtherValues(facts.Conflict{Fact: name, OtherValue: "cancelled"}), nil)
+		s.apply(s.Conflicts().OtherValues(facts.Conflict{Fact: name, OtherValue: "cancelled"}), nil)
 		s.wantAbsent(holder)
 	}
 }
@@ -417,8 +417,8 @@ func partlyCancelledStage(t *testing.T) *stage {
 	s.book(byProduct, "confirmed", `"supplierId":"1","bookingId":"bouquet"`)
 	s.Queue().Sent(s.Notified)
 	s.book(byFlorist, "cancelled", `"bookingId":"arch"`)
-	if len(s.Conflicts()) != 1 || len(s.Notices) != 1 {
-		t.Fatalf("the conflicts are %+v, and the notices %+v", s.Conflicts(), s.Notices)
+	if len(s.Conflicts().All()) != 1 || len(s.Notices) != 1 {
+		t.Fatalf("the conflicts are %+v, and the notices %+v", s.Conflicts().All(), s.Notices)
 	}
 	s.Queue().Sent(s.Notified)
 	return s
@@ -431,7 +431,7 @@ func TestAPartialCancellationStaysSettled(t *testing.T) {
 		"she is removed":           func(s *stage) { s.RemoveParticipant("florist", s.now) },
 		"the wedding is cancelled": func(s *stage) { s.state("wedding.cancelled", "{}") },
 		"her system repeats both after a dismissal": func(s *stage) {
-			s.DismissConflict("booking:arch")
+			s.Conflicts().Dismiss("booking:arch")
 			s.book(byFlorist, "confirmed", `"bookingId":"bouquet"`)
 			s.book(byFlorist, "cancelled", `"bookingId":"arch"`)
 		},
@@ -441,7 +441,7 @@ func TestAPartialCancellationStaysSettled(t *testing.T) {
 			s := partlyCancelledStage(t)
 			settle(s)
 			alerted := slices.ContainsFunc(s.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeConflict })
-			if got := s.Conflicts(); len(got) > 0 || alerted {
+			if got := s.Conflicts().All(); len(got) > 0 || alerted {
 				t.Errorf("the conflicts are %+v, and the notices %+v", got, s.Notices)
 			}
 		})

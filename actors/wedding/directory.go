@@ -13,46 +13,24 @@ type Directory interface {
 	Methods(w *Wedding, p *team.Participant) []tracking.Method
 	// Describe reports false for a deleted integration and for one that forwards to a channel.
 	Describe(a tracking.Address) (tracking.Method, bool)
-}
-
-// Describe returns the method at an address, taking into account who has unsubscribed from the wedding's agency. It reports false for
-// a deleted integration, and for one that forwards to a channel.
-func (w *Wedding) Describe(dir Directory, a tracking.Address) (tracking.Method, bool) {
-	if d, ok := dir.(interface {
-		DescribeFor(agency string, a tracking.Address) (tracking.Method, bool)
-	}); ok {
-		return d.DescribeFor(w.Agency, a)
-	}
-	return dir.Describe(a)
-}
-
-// completer is implemented by a Directory that knows the participants' contacts.
-type completer interface {
-	// Complete returns a participant with the name and the number to call that follow from the contact.
+	// DescribeFor also takes into account who has unsubscribed from an agency.
+	DescribeFor(agency string, a tracking.Address) (tracking.Method, bool)
+	// Complete returns a participant with the name and the number to call that follow from the contact. methods are the
+	// participant's. The result may be p.
 	Complete(p *team.Participant, methods []tracking.Method) *team.Participant
-}
-
-// Completed returns a participant as the planner should see it. methods are the participant's. The result may be p.
-func Completed(dir Directory, p *team.Participant, methods []tracking.Method) *team.Participant {
-	if c, ok := dir.(completer); ok {
-		return c.Complete(p, methods)
-	}
-	return p
-}
-
-// duplicateFinder is implemented by a Directory that knows the other weddings.
-type duplicateFinder interface {
-	// MisleadingTwins returns the possible duplicates that have sent any of its participants away.
+	// Mapped reports whether any mapping may route a wedding to an integration.
+	Mapped(w *Wedding, integration string) bool
+	// MisleadingTwins returns the possible duplicates that have sent any of a wedding's participants away.
 	MisleadingTwins(w *Wedding) []*Entry
 }
 
-// boundDirectory is a Directory as a wedding's parts see it. Directory is released and cannot grow, so its further methods are optional.
+// boundDirectory is a Directory as a wedding's parts see it.
 type boundDirectory struct {
 	w   *Wedding
 	dir Directory
 }
 
-// Bind binds a directory to the wedding. It returns nil if dir is nil.
+// Bind returns a directory in the form that the wedding's parts take. It returns nil if dir is nil.
 func (w *Wedding) Bind(dir Directory) messaging.Directory {
 	if dir == nil {
 		return nil
@@ -63,7 +41,7 @@ func (w *Wedding) Bind(dir Directory) messaging.Directory {
 func (b boundDirectory) Methods(p *team.Participant) []tracking.Method { return b.dir.Methods(b.w, p) }
 
 func (b boundDirectory) Describe(a tracking.Address) (tracking.Method, bool) {
-	return b.w.Describe(b.dir, a)
+	return b.dir.DescribeFor(b.w.Agency, a)
 }
 
 func (b boundDirectory) Exists(a tracking.Address) bool {
@@ -72,20 +50,13 @@ func (b boundDirectory) Exists(a tracking.Address) bool {
 }
 
 func (b boundDirectory) Complete(p *team.Participant, methods []tracking.Method) *team.Participant {
-	return Completed(b.dir, p, methods)
+	return b.dir.Complete(p, methods)
 }
 
-func (b boundDirectory) Mapped(integration string) bool {
-	mappings, ok := b.dir.(interface{ Mapped(*Wedding, string) bool })
-	return !ok || mappings.Mapped(b.w, integration)
-}
+func (b boundDirectory) Mapped(integration string) bool { return b.dir.Mapped(b.w, integration) }
 
 func (b boundDirectory) PossibleDuplicates() []messaging.PossibleDuplicate {
-	finder, ok := b.dir.(duplicateFinder)
-	if !ok {
-		return nil
-	}
-	return collect.Map(finder.MisleadingTwins(b.w), func(e *Entry) messaging.PossibleDuplicate {
+	return collect.Map(b.dir.MisleadingTwins(b.w), func(e *Entry) messaging.PossibleDuplicate {
 		return messaging.PossibleDuplicate{ID: e.ID, Postponed: e.Postponed, SentAway: e.SentAway}
 	})
 }

@@ -23,8 +23,9 @@ import (
 func (w *Wedding) AbsorbDuplicate(dir Directory, other *Wedding, now time.Time) {
 	other.adoptSheets()
 	other.Tracker().NoteShownPlace()
-	w.absorbEntries(other) // while it still has its dates
-	w.noteReplaced(other)
+	mg := merger{into: w, other: other}
+	mg.addEntries() // while it still has its dates
+	mg.noteReplaced()
 	other.closeJobs(dir, now)
 	w.Recipients.OverruleSystems(&other.Recipients)
 	attending := w.Schedule().NewAtCeremony(other.Schedule())
@@ -86,9 +87,10 @@ func (w *Wedding) Inherit(duplicate *Wedding, people []string) {
 	duplicate.Tracker().NoteShownPlace()
 	told := *duplicate
 	told.Recipients = collect.Filter(duplicate.Recipients, func(r *tracking.Recipient) bool { return slices.Contains(people, w.Tracker().PersonKey(r)) })
-	w.absorbEntries(&told)
-	w.inheritDigests(duplicate)
-	w.noteReplaced(duplicate)
+	mg := merger{into: w, other: &told}
+	mg.addEntries()
+	mg.addDigests()
+	mg.noteReplaced()
 	for _, theirs := range told.Recipients {
 		p := w.Participants.ParticipantOf(theirs.Owner)
 		if there := duplicate.Participants.EntryOf(p.Owner); there != nil {
@@ -126,21 +128,4 @@ func (e *Entry) Replaces(key string) bool { return hasHash(e.Replaced, key) }
 
 func hasHash(hashes []string, text string) bool {
 	return len(hashes) > 0 && slices.Contains(hashes, facts.Hash(text))
-}
-
-func (w *Wedding) noteReplaced(duplicate *Wedding) {
-	w.Replaced = collect.AppendNew(w.Replaced, facts.Hash(duplicate.Key()))
-	if len(w.Replaced) > maxAliases {
-		w.Replaced = w.Replaced[1:]
-	}
-}
-
-// inheritDigests lets the next messages say how the items differ from those that another wedding has told.
-func (w *Wedding) inheritDigests(other *Wedding) {
-	if w.Sheets == nil || other.Sheets == nil {
-		return
-	}
-	for id, digest := range other.Sheets.Digests {
-		collect.Put(&w.Sheets.Digests, id, digest)
-	}
 }

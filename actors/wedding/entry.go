@@ -172,7 +172,7 @@ func (e *Entry) MayBeUpcoming(now time.Time, days int) bool {
 func (w *Wedding) MayNeedPlanner() bool {
 	for _, p := range w.Participants {
 		declined := p.Removed.IsZero() && answers.DeclineOf(w.People[p.PersonKey()]) != nil
-		if declined || p.Misled != "" || slices.ContainsFunc(p.Bookings, w.isBookingInDoubt) {
+		if declined || p.Misled != "" || slices.ContainsFunc(p.Bookings, w.Conflicts().isBookingInDoubt) {
 			return true
 		}
 	}
@@ -182,7 +182,7 @@ func (w *Wedding) MayNeedPlanner() bool {
 		}
 	}
 	for name := range w.Problems {
-		if w.hasProblem(name) {
+		if w.Problems.isOpen(name, w.Facts) {
 			return true
 		}
 	}
@@ -193,5 +193,5 @@ func (w *Wedding) MayNeedPlanner() bool {
 	if guests != nil && room != nil && *guests > *room {
 		return true
 	}
-	return len(w.Vacancies)+len(w.dropouts()) > 0 || slices.ContainsFunc(w.Recipients, troubled) || w.hasListConflict() || w.mayHaveLeftOut()
+	return len(w.Vacancies)+len(w.Conflicts().dropouts()) > 0 || slices.ContainsFunc(w.Recipients, troubled) || w.Conflicts().inLists() || w.mayHaveLeftOut()
 }

@@ -12,8 +12,12 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-func (w *Wedding) factFindings() (all []readiness.Finding) {
-	for _, c := range w.Conflicts() {
+func (w *Wedding) factFindings() []readiness.Finding {
+	return slices.Concat(w.Conflicts().findings(), w.scheduleFindings(), collect.Map(w.problems(), readiness.ProblemFinding))
+}
+
+func (cs Conflicts) findings() (all []readiness.Finding) {
+	for _, c := range cs.All() {
 		f := readiness.Finding{Kind: readiness.FindingConflict, Subject: c.Fact, Remedy: "Find out which is right, then change the fact or dismiss the conflict."}
 		c.Value, c.OtherValue = cmp.Or(c.Value, "nothing"), cmp.Or(c.OtherValue, "nothing")
 		switch {
@@ -25,13 +29,13 @@ func (w *Wedding) factFindings() (all []readiness.Finding) {
 				c.Value, c.Source, c.OtherValue, c.OtherSource)
 			f.Remedy = "Check the other times of the schedule, then change it or dismiss the conflict."
 		case c.Kind == facts.Disputed && c.Fact != facts.Schedule:
-			f.Detail = fmt.Sprintf("%s proposes to change the %s to %s.", w.authorOf(c, c.OtherSource), facts.InWords(c.Fact), c.OtherValue)
+			f.Detail = fmt.Sprintf("%s proposes to change the %s to %s.", cs.authorOf(c, c.OtherSource), facts.InWords(c.Fact), c.OtherValue)
 			f.Remedy, f.Reason = "Accept the proposal, or dismiss it.", facts.Disputed
 		case cancelsBooking(c):
-			f.Detail = fmt.Sprintf("One booking of %s is cancelled according to %s, but another still stands.", w.authorOf(c, ""), c.Source)
+			f.Detail = fmt.Sprintf("One booking of %s is cancelled according to %s, but another still stands.", cs.authorOf(c, ""), c.Source)
 			f.Remedy, f.Reason = "Ask whether the supplier is still coming, then replace the supplier or dismiss the conflict.", string(tracking.BookingCancelled)
 		case c.Participant != "" && c.Kind == facts.Overwritten:
-			f.Detail = fmt.Sprintf("%s has changed the %s from %s to %s.", w.authorOf(c, c.Source), facts.InWords(c.Fact), c.OtherValue, c.Value)
+			f.Detail = fmt.Sprintf("%s has changed the %s from %s to %s.", cs.authorOf(c, c.Source), facts.InWords(c.Fact), c.OtherValue, c.Value)
 			f.Remedy = "Undo the change, or dismiss the conflict if it is right."
 		case c.Fact == facts.Schedule:
 			f.Detail = fmt.Sprintf("The schedule from %s differs from the schedule from %s.", c.Source, c.OtherSource)
@@ -41,15 +45,15 @@ func (w *Wedding) factFindings() (all []readiness.Finding) {
 		}
 		all = append(all, f)
 	}
-	return slices.Concat(all, w.scheduleFindings(), collect.Map(w.problems(), readiness.ProblemFinding))
+	return all
 }
 
 // authorOf returns the name of a conflict's participant, or else the source.
-func (w *Wedding) authorOf(c facts.Conflict, source string) string {
-	if p := w.Participants.ParticipantByID(c.Participant); p != nil && cancelsBooking(c) {
+func (cs Conflicts) authorOf(c facts.Conflict, source string) string {
+	if p := cs.w.Participants.ParticipantByID(c.Participant); p != nil && cancelsBooking(c) {
 		return cmp.Or(p.Name, p.ID)
 	}
-	if roles := w.Participants.ParticipantsOf(facts.ConflictAuthor(c)); len(roles) > 0 {
+	if roles := cs.w.Participants.ParticipantsOf(facts.ConflictAuthor(c)); len(roles) > 0 {
 		return cmp.Or(roles[0].Name, roles[0].ID)
 	}
 	return cmp.Or(c.Participant, source)

@@ -290,18 +290,6 @@ func (w *Wedding) HasRoomForAlias() bool {
 	return len(w.Aliases) < maxAliases && len(w.CoupleIDs) <= maxAliases
 }
 
-// absorbIDs makes another wedding's ID an alias.
-func (w *Wedding) absorbIDs(other *Wedding) {
-	keys := append(w.Keys(), other.Key())
-	w.Checked = w.Checked || len(w.Aliases) == 0
-	w.Aliases = append(w.Aliases, other.ID)
-	if other.ID == other.WeddingID && event.ParseWeddingName(w.ID).Kind == event.CoupleID {
-		w.Aliases[len(w.Aliases)-1] = w.ID
-		w.rename(other.ID)
-	}
-	w.setKeys(keys)
-}
-
 // CoupleID returns the ID by which vendors know the couple.
 func (w *Wedding) CoupleID() string {
 	id, _ := w.CoupleChannels(w.ID)

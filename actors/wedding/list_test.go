@@ -16,15 +16,15 @@ func TestContradictingList(t *testing.T) {
 	t.Parallel()
 	s := sheetStage(t, saturday, nil)
 	sent := s.set(`{"schedule":[{"time":"14:15","title":"Ceremony"}]}`)
-	all := s.Conflicts()
+	all := s.Conflicts().All()
 	if len(all) != 1 || all[0].Kind != facts.Contradicts || all[0].Value != "Ceremony, 15:00" || all[0].OtherValue != "Ceremony, 14:15" {
 		t.Errorf("the conflicts are %+v", all)
 	}
 	if sum := sent["dj"]; sum.Start != saturday || sum.Sheet.Lines[0].Start != saturday {
 		t.Errorf("the message has the start %s and the lines %+v", sum.Start, sum.Sheet.Lines)
 	}
-	if s.set(`{"start":"2027-06-12T14:15:00+02:00"}`); len(s.Conflicts()) > 0 {
-		t.Errorf("the start agrees, but the conflicts are %+v", s.Conflicts())
+	if s.set(`{"start":"2027-06-12T14:15:00+02:00"}`); len(s.Conflicts().All()) > 0 {
+		t.Errorf("the start agrees, but the conflicts are %+v", s.Conflicts().All())
 	}
 }
 
@@ -35,14 +35,14 @@ func TestASuppliersOtherTimeNeedsThePlanner(t *testing.T) {
 	s.listFrom("2", `["17:00 Dinner","21:00 First dance"]`)
 	s.wantTimes("ceremony 15:00, dinner 19:00, first-dance 21:00")
 	s.wantState("florist", tracking.StateConfirmed)
-	all := s.Conflicts()
+	all := s.Conflicts().All()
 	if len(all) != 1 || all[0].Value != "Dinner, 19:00" || all[0].OtherValue != "Dinner, 17:00" || all[0].OtherSource != "api:supplierId=2" {
 		t.Errorf("the conflicts are %+v", all)
 	}
 	if r := s.Checker().Attention(s.Bind(s), s.now); r == nil || !strings.Contains(r.Problems[0].Detail, "Dinner, 17:00") || !s.MayNeedPlanner() {
 		t.Errorf("the planner is shown %+v", r)
 	}
-	if s.DismissConflict(facts.Schedule); s.Checker().Attention(s.Bind(s), s.now) != nil || s.MayNeedPlanner() {
+	if s.Conflicts().Dismiss(facts.Schedule); s.Checker().Attention(s.Bind(s), s.now) != nil || s.MayNeedPlanner() {
 		t.Error("the dismissed conflict still needs the planner")
 	}
 }

@@ -23,7 +23,7 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 // including those that waited for it.
 func (w *Wedding) Report(m *messaging.Report, now time.Time) messaging.Effect {
 	if m.Written != nil && m.Written.Found != nil {
-		defer w.noteConflicts(w.recordConflicts())
+		defer w.Conflicts().note(w.Conflicts().recordKeys())
 	}
 	return w.Messenger().Report(m, now)
 }

@@ -152,6 +152,10 @@ func (n *night) Describe(a tracking.Address) (tracking.Method, bool) {
 	return tracking.Method{Address: a, Kind: kind, AddressKind: contract.ReachByKind(kind).Address}, true
 }
 
+func (n *night) DescribeFor(_ string, a tracking.Address) (tracking.Method, bool) {
+	return n.Describe(a)
+}
+
 func TestRefusedInvitationIsTriedAgain(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "email")

@@ -14,7 +14,7 @@ import (
 // involve notes the channel and the booking of a statement. A supplier becomes a participant if the product sends that supplier a
 // built-in update, or if the product or the couple confirms the supplier's booking.
 func (w *Wedding) involve(s *facts.Statement) {
-	if booked := w.bookedBy(s); booked != nil {
+	if booked := w.bookings().bookedBy(s); booked != nil {
 		w.imply(booked, s, true)
 	}
 	switch trusted := s.Author == nil || s.Author.Couple() != ""; {
@@ -31,7 +31,7 @@ func (w *Wedding) involve(s *facts.Statement) {
 	case len(s.Facts) > 0:
 		w.Channels = w.withChannel(w.Channels, s)
 	}
-	w.assignBooking(s)
+	w.bookings().assign(s)
 }
 
 // imply makes an owner a participant, unless the wedding is full. One who has been removed returns only if the product has booked
@@ -44,10 +44,10 @@ func (w *Wedding) imply(owner facts.Owner, s *facts.Statement, booked bool) {
 			p.Notify = new(true)
 		}
 		if !w.Participants.Add(p) {
-			w.NoteSurplus(limitParticipants, p.ID, s)
+			w.Problems.NoteSurplus(limitParticipants, p.ID, s)
 			return
 		}
-		w.adoptBookings(p, event.Stamp{})
+		w.bookings().adopt(p, event.Stamp{})
 	}
 	if booked && s.Author == nil && s.Stamp.Time().After(p.Removed) {
 		w.readmit(p)
@@ -74,7 +74,7 @@ func (w *Wedding) keepDefaultChannel(p *team.Participant) {
 func (w *Wedding) withChannel(channels []string, s *facts.Statement) []string {
 	channels = team.AddChannels(channels, s.Channel)
 	if !slices.Contains(channels, s.Channel) {
-		w.NoteSurplus(limitChannels, s.Channel, s)
+		w.Problems.NoteSurplus(limitChannels, s.Channel, s)
 	}
 	return channels
 }
@@ -145,7 +145,7 @@ func (w *Wedding) readmit(p *team.Participant) {
 
 // NoteRemoved keeps track of the people on an earlier roster who have left, and of the roles that they leave vacant. Call it after
 // each change of the participants; see [Wedding.Roster].
-func (w *Wedding) NoteRemoved(_ Directory, earlier []team.Participant, now time.Time) {
+func (w *Wedding) NoteRemoved(earlier []team.Participant, now time.Time) {
 	for i := range earlier {
 		p := &earlier[i]
 		stays := slices.ContainsFunc(w.Participants, func(role *team.Participant) bool {
@@ -154,15 +154,26 @@ func (w *Wedding) NoteRemoved(_ Directory, earlier []team.Participant, now time.
 		if stays || w.Snapshot().Over(now) {
 			continue
 		}
-		if contacts, ok := w.policy.(team.Contacts); ok && w.ContactRoles == "" { // it has never been refreshed
-			team.Team{p}.ResolveRoles(contacts)
+		if w.policy != nil && w.ContactRoles == "" { // it has never been refreshed
+			team.Team{p}.ResolveRoles(w.policy)
 		}
 		if p.Role != "" && !w.Participants.Renamed(p) {
-			w.addVacancy(vacancy{Role: p.Role, Participant: p.ID, Since: now.UTC()})
+			w.Vacancies.add(vacancy{Role: p.Role, Participant: p.ID, Since: now.UTC()})
 		}
 		if entry := w.Participants.EntryOf(p.Owner); entry != nil && !entry.Removed.IsZero() {
 			entry.Former = new(*p)
 		}
 	}
-	w.closeVacancies()
+	w.Vacancies.close(w.Participants)
+}
+
+// remove removes the participant with an ID, and reports whether there was one. A supplier who has read or acknowledged a cancellation
+// must answer again after a return, which no booking then shows.
+func (w *Wedding) remove(id string, now time.Time) bool {
+	if p := w.Participants.ParticipantByID(id); p != nil && w.People[p.PersonKey()] != nil {
+		person := w.People[p.PersonKey()]
+		acknowledged := func(name string) bool { return person.Values[name] == facts.Cancelled }
+		person.Outdated = person.Outdated || w.Snapshot().Withdrawn(p.Owner) || slices.ContainsFunc(w.Participants.BookingsOf(p.Owner), acknowledged)
+	}
+	return w.Participants.Remove(id, now)
 }

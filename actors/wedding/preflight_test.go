@@ -14,10 +14,11 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/weddingtest"
 )
 
 // addressBook reaches every participant by mail, except the one named "lost".
-type addressBook struct{}
+type addressBook struct{ weddingtest.Defaults }
 
 func (b addressBook) Methods(_ *wedding.Wedding, p *team.Participant) []tracking.Method {
 	if m, ok := b.Describe(tracking.Address{Integration: p.Owner["supplierId"]}); ok {
@@ -28,6 +29,10 @@ func (b addressBook) Methods(_ *wedding.Wedding, p *team.Participant) []tracking
 
 func (addressBook) Describe(a tracking.Address) (tracking.Method, bool) {
 	return tracking.Method{Address: a, Kind: "email", AddressKind: event.AddressEmail, Name: "Mail"}, a.Integration != "lost"
+}
+
+func (b addressBook) DescribeFor(_ string, a tracking.Address) (tracking.Method, bool) {
+	return b.Describe(a)
 }
 
 // staffed returns a wedding with participants whose names say how far they have come. A name's second part is a role.

@@ -32,16 +32,19 @@ var limits = map[string]int{
 	limitRecipients:   tracking.MaxWeddingRecipients,
 }
 
-func (w *Wedding) addProblem(name string, c facts.Claim) {
-	if old, ok := w.Problems[name]; !ok || c.Stamp.After(old.Stamp) {
-		collect.Put(&w.Problems, name, c)
+// Problems holds what a wedding could not use, by [facts.Problem.Fact]. Claim.Value is empty once a problem is dismissed.
+type Problems map[string]facts.Claim
+
+func (ps *Problems) add(name string, c facts.Claim) {
+	if old, ok := (*ps)[name]; !ok || c.Stamp.After(old.Stamp) {
+		collect.Put(ps, name, c)
 	}
 }
 
 // NoteSurplus adds the problem that a statement's item was left out, because the wedding has too many of a kind.
-func (w *Wedding) NoteSurplus(kind, item string, s *facts.Statement) {
+func (ps *Problems) NoteSurplus(kind, item string, s *facts.Statement) {
 	detail := fmt.Sprintf("The limit of %d %s was reached, so %.80q was left out.", limits[kind], kind, item)
-	w.addProblem(kind, facts.Claim{Value: detail, Stamp: s.Stamp, Source: s.Source})
+	ps.add(kind, facts.Claim{Value: detail, Stamp: s.Stamp, Source: s.Source})
 }
 
 // problems returns the problems that the planner has not dismissed and no later event has resolved.
@@ -53,20 +56,23 @@ func (w *Wedding) problems() (all []facts.Problem) {
 		} else if name == subjectIdentity {
 			kind = facts.ProblemMixed
 		}
-		if w.hasProblem(name) {
+		if w.Problems.isOpen(name, w.Facts) {
 			all = append(all, facts.Problem{Fact: name, Detail: c.Value, Source: c.Source, At: c.Stamp.Time(), Kind: kind})
 		}
 	}
 	if p, ok := w.unlikelyDate(); ok {
 		all = append(all, p)
 	}
-	return slices.Concat(all, w.vacancyProblems())
+	if w.Facts.Status() == facts.Cancelled {
+		return all
+	}
+	return slices.Concat(all, w.Vacancies.problems(w.Participants))
 }
 
-// hasProblem reports whether a stored problem is neither dismissed nor resolved.
-func (w *Wedding) hasProblem(name string) bool {
-	c := w.Problems[name]
-	return c.Value != "" && c.Stamp.After(w.Facts.ClaimOf(name).Stamp)
+// isOpen reports whether a stored problem is neither dismissed nor resolved.
+func (ps *Problems) isOpen(name string, current facts.Set) bool {
+	c := (*ps)[name]
+	return c.Value != "" && c.Stamp.After(current.ClaimOf(name).Stamp)
 }
 
 // dismissProblem hides the problems with a name, and reports whether there were any.
@@ -76,7 +82,7 @@ func (w *Wedding) dismissProblem(name string) (found bool) {
 		case p.Fact != name:
 			continue
 		case p.Kind == facts.ProblemVacancy:
-			w.dismissVacancy(name)
+			w.Vacancies.dismiss(name)
 		case p.Kind == facts.ProblemDate:
 			w.Plausible = w.Facts.Start().Format(time.DateOnly)
 		default: // the stamp stays, so that a repeated event does not bring the problem back

@@ -40,7 +40,7 @@ func TestUnlikelyDates(t *testing.T) {
 		if got := problemsOf(w); got != want {
 			t.Errorf("%s: got %q, want %q", payload, got, want)
 		}
-		if dismissed := w.DismissConflict(facts.Start); dismissed != (want != "") || problemsOf(w) != "" {
+		if dismissed := w.Conflicts().Dismiss(facts.Start); dismissed != (want != "") || problemsOf(w) != "" {
 			t.Errorf("%s: dismissing gave %t, and left %q", payload, dismissed, problemsOf(w))
 		}
 		if w.Merge(merged, startsAt("2019-05-04").statement(20, 2, nil)); problemsOf(w) != flagged {
@@ -98,7 +98,7 @@ func TestSurplusIsAProblem(t *testing.T) {
 		if c.add(w, "straggler", 999); problemsOf(w) != "limit:"+subject || !strings.Contains(w.View(nil).Problems[0].Detail, "straggler") {
 			t.Errorf("%s over the limit: %+v", subject, w.View(nil).Problems)
 		}
-		w.DismissConflict(subject)
+		w.Conflicts().Dismiss(subject)
 		if c.add(w, "straggler", 999); problemsOf(w) != "" {
 			t.Errorf("%s: a repeated event brought back %s", subject, problemsOf(w))
 		}

@@ -13,10 +13,10 @@ import (
 // Screen turns the changes that an event's sender may not make into a proposal, on a channel that only the planner can
 // read. s is the event's statement. If the event has nothing else to say, it becomes the proposal. Otherwise its payload
 // gets the wedding's values instead, and Screen returns the proposal as a further event to publish.
-func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
-	s = w.Interpret(s)
-	w.spareProposals(ev, s)
-	refused, allowed := w.Editor().SplitByOwnership(s)
+func (sc Screener) Screen(ev *event.Event, s *facts.Statement) *event.Event {
+	s = sc.w.Interpret(s)
+	sc.spareProposals(ev, s)
+	refused, allowed := sc.w.Editor().SplitByOwnership(s)
 	var payload map[string]json.RawMessage
 	if len(refused) == 0 || event.Decode(ev.Payload, &payload) != nil {
 		return nil
@@ -25,12 +25,12 @@ func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 	nothingLeft := facts.IsUpdate(ev.Type) && len(allowed) == 0 && !facts.HasOtherFields(s)
 	if nothingLeft || s.Derived || slices.ContainsFunc(facts.ImpliedBy(ev.Type), isRefused) {
 		maps.Copy(refused, allowed)
-		*ev = w.proposal(*ev, s, refused)
+		*ev = sc.proposal(*ev, s, refused)
 		return nil
 	}
-	proposal := w.proposal(*ev, s, refused)
+	proposal := sc.proposal(*ev, s, refused)
 	proposal.ID = "proposal_" + ev.DedupKey() // a webhook's ID can be used on only one channel
-	intent, current := ev.OwnIntent(), w.Snapshot().ValuesWithList()
+	intent, current := ev.OwnIntent(), sc.w.Snapshot().ValuesWithList()
 	intent.Repeats, ev.Intent = maps.Clone(intent.Repeats), &intent
 	for name := range refused {
 		f := facts.Declared(name)
@@ -39,7 +39,7 @@ func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 		facts.SetCleared(payload, f.Field, false)
 		if current[name] != "" {
 			payload[f.Field] = f.Type.Encode(current[name])
-			collect.Put(&intent.Repeats, name, w.Facts.ClaimOf(name).Stamp)
+			collect.Put(&intent.Repeats, name, sc.w.Facts.ClaimOf(name).Stamp)
 		}
 	}
 	ev.Undated = ev.Undated || isRefused(facts.Start) && current[facts.Start] == ""
@@ -48,29 +48,29 @@ func (w *Wedding) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 }
 
 // spareProposals marks the values with which an event only agrees, if they would otherwise replace another sender's proposal.
-func (w *Wedding) spareProposals(ev *event.Event, s *facts.Statement) {
+func (sc Screener) spareProposals(ev *event.Event, s *facts.Statement) {
 	for _, f := range s.Facts {
-		proposedByOther := w.Facts.Proposed(f.Name) && w.Facts[f.Name].Dissent.Source != s.Source
-		if proposedByOther && facts.Disputes(s, f) && facts.Same(f.Name, f.Value, w.Facts.Values()[f.Name]) {
+		proposedByOther := sc.w.Facts.Proposed(f.Name) && sc.w.Facts[f.Name].Dissent.Source != s.Source
+		if proposedByOther && facts.Disputes(s, f) && facts.Same(f.Name, f.Value, sc.w.Facts.Values()[f.Name]) {
 			intent := ev.OwnIntent()
 			intent.Repeats, ev.Intent = maps.Clone(intent.Repeats), &intent
-			collect.Put(&intent.Repeats, f.Name, w.Facts.ClaimOf(f.Name).Stamp)
+			collect.Put(&intent.Repeats, f.Name, sc.w.Facts.ClaimOf(f.Name).Stamp)
 		}
 	}
 }
 
 // Proposes returns the facts whose new values a statement's sender can only propose.
-func (w *Wedding) Proposes(s *facts.Statement) []string {
-	refused, _ := w.Editor().SplitByOwnership(w.Interpret(s))
+func (sc Screener) Proposes(s *facts.Statement) []string {
+	refused, _ := sc.w.Editor().SplitByOwnership(sc.w.Interpret(s))
 	return slices.Sorted(maps.Keys(refused))
 }
 
 // proposal returns a copy of an event that only proposes values.
-func (w *Wedding) proposal(ev event.Event, s *facts.Statement, values map[string]string) event.Event {
+func (sc Screener) proposal(ev event.Event, s *facts.Statement, values map[string]string) event.Event {
 	intent := ev.OwnIntent()
 	intent.Wedding, intent.Proposes = s.Named()[0].String(), values
-	if w.V != 0 { // the new channel does not name it
-		intent.Wedding = w.Name().String()
+	if sc.w.V != 0 { // the new channel does not name it
+		intent.Wedding = sc.w.Name().String()
 	}
 	intent.Items = nil
 	ev.Channel = event.ProposalsChannel + facts.Hash(ev.Channel)

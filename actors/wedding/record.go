@@ -44,20 +44,9 @@ func (w *Wedding) LinkRecord(dir Directory, integration, id string, now time.Tim
 	w.Messenger().Relink(w.Bind(dir), integration, now)
 }
 
-// absorbRecords adds another wedding's links to the systems in which the wedding has none.
-func (w *Wedding) absorbRecords(other *Wedding) {
-	for integration, id := range other.Records {
-		if w.Records[integration] != "" || id == "" {
-			continue
-		}
-		collect.Put(&w.Records, integration, id)
-		tracking.ForgetValues(w.Recipients.Peek(tracking.Address{Integration: integration}))
-	}
-}
-
 // ScreenWebhook finds the changes in a webhook from a system that keeps a record of the wedding.
 func (w *Wedding) ScreenWebhook(integration string, hook recordsync.Webhook, now time.Time) recordsync.Screening {
-	defer w.noteConflicts(w.recordConflicts())
+	defer w.Conflicts().note(w.Conflicts().recordKeys())
 	return w.System(tracking.Address{Integration: integration}).Screen(hook, now)
 }
 
@@ -66,17 +55,8 @@ func (w *Wedding) ReadRecords(dir Directory, now time.Time) (next time.Time) {
 	if !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return len(r.Record.Webhooks) > 0 }) {
 		return next
 	}
-	defer w.noteConflicts(w.recordConflicts())
+	defer w.Conflicts().note(w.Conflicts().recordKeys())
 	return w.Messenger().ReadRecords(w.Bind(dir), now)
-}
-
-// recordConflicts identifies the conflicts about the facts that a record's change can propose to the planner.
-func (w *Wedding) recordConflicts() (keys map[string]string) {
-	for _, name := range []string{facts.Start, facts.GuestCount} {
-		c, _ := w.conflict(name)
-		collect.Put(&keys, name, facts.ConflictKey(c))
-	}
-	return keys
 }
 
 // noteProposals notes what a system's record has, after a statement from its webhook has been merged.

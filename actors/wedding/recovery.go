@@ -129,10 +129,10 @@ func (r *Recovery) settled() int {
 }
 
 // Review notes that a planner has checked the wedding. It reports whether the wedding was awaiting that.
-func (w *Wedding) Review() bool {
-	awaited := w.Recovery.Gap != nil
-	w.Recovery.Gap, w.Recovery.Reviewed = nil, w.Recovery.Restores > 0
-	w.Recovery.Changed = false
+func (r *Recovery) Review() bool {
+	awaited := r.Gap != nil
+	r.Gap, r.Reviewed = nil, r.Restores > 0
+	r.Changed = false
 	return awaited
 }
 

@@ -61,7 +61,7 @@ func TestRemindersWaitForAReview(t *testing.T) {
 	if s.runUntil(ceremony.Add(-week)); s.steps() != "" || !s.flagged() {
 		t.Errorf("before the review, the steps are %q", s.steps())
 	}
-	if !s.Review() || s.Review() {
+	if !s.Recovery.Review() || s.Recovery.Review() {
 		t.Error("only the first review must count")
 	}
 	s.Recover(gaps)
@@ -128,7 +128,7 @@ func TestSecondRestore(t *testing.T) {
 		s := confirmedStage(t, week, "email")
 		first := s.backUp()()
 		if s.now = s.now.Add(time.Hour); reviewed {
-			s.Review()
+			s.Recovery.Review()
 		}
 		gaps := s.backUp()(first...)
 		want := wedding.Gap{From: gaps[0].From, To: gaps[1].To}
@@ -169,7 +169,7 @@ func TestRestoreVoidsAConfirmationOnlyIfAMessageWasPending(t *testing.T) {
 		s.answer(florist, c.declined) // on the page
 		before := s.row("florist").State
 		s.backUp()()
-		s.Review()
+		s.Recovery.Review()
 		if after := s.row("florist").State; (after == before) != c.kept {
 			t.Errorf("%+v: the row went from %s to %s", c, before, after)
 		}

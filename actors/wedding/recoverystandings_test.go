@@ -29,7 +29,7 @@ func TestARestoredWeddingReportsOnlyNewAnswers(t *testing.T) {
 
 	restore()
 	wantReport("after the restore", "")
-	s.Review()
+	s.Recovery.Review()
 	wantReport("after the review", "")
 
 	restore()

@@ -12,7 +12,7 @@ import (
 )
 
 // Refresh gives the participants without a role of their own the current role of their contact, and updates their items. From its
-// first call on, new participants get that role too. The roles come from the policy's optional method ContactRole(person string) string.
+// first call on, new participants get that role too.
 func (w *Wedding) Refresh(now time.Time) {
 	if w.Sheets != nil {
 		if w.ContactRoles == "" { // an earlier release may have read the times in a list differently
@@ -21,7 +21,7 @@ func (w *Wedding) Refresh(now time.Time) {
 		defer w.noteChanges(w.beginChange(), now)
 	}
 	w.resolveRoles()
-	w.closeVacancies()
+	w.Vacancies.close(w.Participants)
 }
 
 // noteJoined resolves the roles after a participant has been added, unless the wedding has never been refreshed.
@@ -33,9 +33,9 @@ func (w *Wedding) noteJoined() {
 
 // resolveRoles takes the hash first, so that it is outdated if a contact changes meanwhile.
 func (w *Wedding) resolveRoles() {
-	if contacts, ok := w.policy.(team.Contacts); ok {
-		w.ContactRoles = team.HashRoles(contacts, collect.Map(w.Participants.Active(), (*team.Participant).PersonKey))
-		w.Participants.ResolveRoles(contacts)
+	if w.policy != nil {
+		w.ContactRoles = team.HashRoles(w.policy, collect.Map(w.Participants.Active(), (*team.Participant).PersonKey))
+		w.Participants.ResolveRoles(w.policy)
 	}
 }
 

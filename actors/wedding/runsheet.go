@@ -48,17 +48,6 @@ func (w *Wedding) Moved(changes facts.Changes) *Wedding {
 	return &Wedding{Facts: w.Facts.With(values), Participants: w.Participants, Vacancies: w.Vacancies, Accepted: w.Accepted}
 }
 
-// hasListConflict reports whether a supplier has published a list, and the schedule has a conflict that the planner has not dismissed.
-func (w *Wedding) hasListConflict() bool {
-	for name := range w.Facts {
-		if facts.IsList(name) {
-			c, ok := w.conflict(facts.Schedule)
-			return ok && facts.ConflictKey(c) != w.Facts[facts.Schedule].Dismissed
-		}
-	}
-	return false
-}
-
 func (w *Wedding) exemptions() runsheet.Exemptions {
 	return runsheet.Exemptions{
 		Dismissed:   w.Accepted,

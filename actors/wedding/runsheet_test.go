@@ -185,7 +185,7 @@ func TestAWarningLastsUntilItIsSettled(t *testing.T) {
 	const crossed = "crossed: Flowers at 12:00 is now after the ceremony at 11:00. It was before it."
 	for name, settle := range map[string]func(){
 		"moving back": func() { s.set(`{"start":"2027-06-12T14:30:00+02:00"}`) },
-		"dismissing":  func() { s.DismissConflict(s.RunSheet(nil).Warnings[0].ID) },
+		"dismissing":  func() { s.Conflicts().Dismiss(s.RunSheet(nil).Warnings[0].ID) },
 	} {
 		if s.set(passing); s.warnings(nil) != crossed {
 			t.Fatalf("before %s, the warnings are %q", name, s.warnings(nil))

@@ -29,12 +29,12 @@ type Mention struct {
 
 // Scrub removes everything that mentions a data subject, and returns it. A fact whose value is removed becomes unknown,
 // so that no older value takes its place. Another couple loses only its links to the wedding, which keeps all of its own texts.
-func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
-	s := scrubber{who: who, wedding: facts.PublicID(w.ID)}
-	before := w.beginChange()
-	maps.DeleteFunc(w.Facts, func(name string, _ *facts.Fact) bool { return s.finds("booking", name) })
-	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
-		f := w.Facts[name]
+func (pv Privacy) Scrub(who *event.DataSubject, now time.Time) []Mention {
+	s := scrubber{who: who, wedding: facts.PublicID(pv.w.ID)}
+	before := pv.w.beginChange()
+	maps.DeleteFunc(pv.w.Facts, func(name string, _ *facts.Fact) bool { return s.finds("booking", name) })
+	for _, name := range slices.Sorted(maps.Keys(pv.w.Facts)) {
+		f := pv.w.Facts[name]
 		for i := range f.Claims {
 			s.claim(name, &f.Claims[i])
 		}
@@ -42,43 +42,43 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 			f.Dissent = nil
 		}
 	}
-	for name, c := range w.Problems {
+	for name, c := range pv.w.Problems {
 		if s.claim(name, &c) {
-			delete(w.Problems, name)
+			delete(pv.w.Problems, name)
 		} else {
-			w.Problems[name] = c
+			pv.w.Problems[name] = c
 		}
 	}
-	s.draft(&w.Draft)
-	w.noteChanges(before, now)
-	w.History = slices.DeleteFunc(w.History, func(c facts.Change) bool {
+	s.draft(&pv.w.Draft)
+	pv.w.noteChanges(before, now)
+	pv.w.History = slices.DeleteFunc(pv.w.History, func(c facts.Change) bool {
 		return s.finds("booking", c.Fact) || s.finds(c.Fact, c.Value) || s.finds(c.Fact, c.Previous)
 	})
-	for i := range w.History {
-		s.source(&w.History[i].Source)
+	for i := range pv.w.History {
+		s.source(&pv.w.History[i].Source)
 	}
-	w.Channels = s.channels(w.Channels)
-	w.CoupleIDs = slices.DeleteFunc(w.CoupleIDs, func(id string) bool {
-		return who.Is(facts.CoupleName(id)) && !w.Named(facts.CoupleName(id).String()) && s.note("couple", id) // it is their second wedding
+	pv.w.Channels = s.channels(pv.w.Channels)
+	pv.w.CoupleIDs = slices.DeleteFunc(pv.w.CoupleIDs, func(id string) bool {
+		return who.Is(facts.CoupleName(id)) && !pv.w.Named(facts.CoupleName(id).String()) && s.note("couple", id) // it is their second wedding
 	})
-	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
-	maps.DeleteFunc(w.Records, func(integration, _ string) bool {
-		return !w.Recipients.Tracks(w.Recipients.Peek(tracking.Address{Integration: integration}))
+	pv.w.Recipients = slices.DeleteFunc(pv.w.Recipients, s.recipient)
+	maps.DeleteFunc(pv.w.Records, func(integration, _ string) bool {
+		return !pv.w.Recipients.Tracks(pv.w.Recipients.Peek(tracking.Address{Integration: integration}))
 	})
-	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
-	w.forgetDuplicates(s.duplicate)
-	w.Vacancies = slices.DeleteFunc(w.Vacancies, s.vacancy)
-	maps.DeleteFunc(w.People, s.person)
-	w.noteChanges(w.Facts.Values(), now) // for the sheets of those who are gone
-	w.Remarks = slices.DeleteFunc(w.Remarks, s.remark)
-	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool {
+	pv.w.Participants = slices.DeleteFunc(pv.w.Participants, s.participant)
+	pv.w.forgetDuplicates(s.duplicate)
+	pv.w.Vacancies = slices.DeleteFunc(pv.w.Vacancies, s.vacancy)
+	maps.DeleteFunc(pv.w.People, s.person)
+	pv.w.noteChanges(pv.w.Facts.Values(), now) // for the sheets of those who are gone
+	pv.w.Remarks = slices.DeleteFunc(pv.w.Remarks, s.remark)
+	pv.w.Notices = slices.DeleteFunc(pv.w.Notices, func(n messaging.Notice) bool {
 		s.answer(n.Answer)
 		if s.remark(n.Remark) || s.conflict(n.Conflict) || s.webhook(n.Event) {
 			return true
 		}
 		return s.finds("recipient", n.To.To) || s.finds("participant", n.Phone) || s.who.In(n.Person[strings.Index(n.Person, "/")+1:])
 	})
-	w.scrubReported()
+	pv.scrubReported()
 	return s.found
 }
 
@@ -313,12 +313,12 @@ func (s *scrubber) answer(a *answers.Answer) {
 }
 
 // scrubReported forgets the participants whom an erasure has removed, so that no later event names them.
-func (w *Wedding) scrubReported() {
+func (pv Privacy) scrubReported() {
 	erased := func(id string) bool {
-		return !slices.ContainsFunc(w.Participants, func(p *team.Participant) bool { return p.ID == id })
+		return !slices.ContainsFunc(pv.w.Participants, func(p *team.Participant) bool { return p.ID == id })
 	}
-	if w.Reported != nil {
-		maps.DeleteFunc(w.Reported.Standings, func(id string, _ messaging.ReportedState) bool { return erased(id) })
+	if pv.w.Reported != nil {
+		maps.DeleteFunc(pv.w.Reported.Standings, func(id string, _ messaging.ReportedState) bool { return erased(id) })
 	}
-	w.Notices = slices.DeleteFunc(w.Notices, func(n messaging.Notice) bool { return n.Standing != nil && erased(n.Standing.Participant) })
+	pv.w.Notices = slices.DeleteFunc(pv.w.Notices, func(n messaging.Notice) bool { return n.Standing != nil && erased(n.Standing.Participant) })
 }

@@ -24,7 +24,7 @@ func TestErasureKeepsItems(t *testing.T) {
 		s.answer(dj, false)
 		who, err := event.Person("+4915112345678")
 		s.must(err)
-		found := s.Scrub(who, s.now)
+		found := s.Privacy().Scrub(who, s.now)
 		record, err := event.Encode(s.Wedding)
 		if s.must(err); len(found) == 0 || strings.Contains(string(record)+s.Snapshot().List(), "12345678") {
 			t.Errorf("found %v, and kept %s", found, record)
@@ -42,7 +42,7 @@ func TestErasureReachesTheDraft(t *testing.T) {
 	})
 	who, err := event.Person("+4915112345678")
 	s.must(err)
-	found := s.Scrub(who, s.now)
+	found := s.Privacy().Scrub(who, s.now)
 	record, err := event.Encode(s.Wedding)
 	if s.must(err); len(found) == 0 || strings.Contains(string(record), "12345678") {
 		t.Errorf("found %v, and kept %s", found, record)
@@ -59,7 +59,7 @@ func TestErasureKeepsTheRestOfAList(t *testing.T) {
 	s.set(`{"schedule":[{"time":"1pm","title":"Pick-up","note":"Ask kit@cars.test","kit@cars.test":true},"3:30 Meet kit@cars.test",` + dinner + `]}`)
 	who, err := event.Person("kit@cars.test")
 	s.must(err)
-	found := s.Scrub(who, s.now)
+	found := s.Privacy().Scrub(who, s.now)
 	record, err := event.Encode(s.Wedding)
 	if s.must(err); len(found) == 0 || strings.Contains(string(record), "cars.test") || !strings.Contains(s.Snapshot().List(), dinner) {
 		t.Errorf("found %v, and kept %s", found, record)

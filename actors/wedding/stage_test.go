@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/weddingtest"
 )
 
 // ceremony is when the wedding of a stage starts at first.
@@ -26,6 +27,7 @@ const florist = "supplierId=1"
 
 // stage plays the deliveries and the timer of one wedding. It is also the wedding's directory.
 type stage struct {
+	weddingtest.Defaults
 	*wedding.Wedding
 	t       testing.TB
 	now     time.Time
@@ -69,6 +71,10 @@ func (s *stage) Methods(_ *wedding.Wedding, p *team.Participant) []tracking.Meth
 
 func (s *stage) Describe(a tracking.Address) (tracking.Method, bool) {
 	return tracking.Method{Address: a, Kind: tracking.KindSystem, Name: a.Integration}, true
+}
+
+func (s *stage) DescribeFor(_ string, a tracking.Address) (tracking.Method, bool) {
+	return s.Describe(a)
 }
 
 func (s *stage) state(eventType, payload string) event.Content {
@@ -183,8 +189,6 @@ const week = 7 * 24 * time.Hour
 func (*stage) Passes(*wedding.Wedding, *team.Participant, tracking.Address, facts.Announcement) bool {
 	return true
 }
-
-func (*stage) TimeZone(string) string { return "" }
 
 func (s *stage) must(err error) {
 	s.t.Helper()

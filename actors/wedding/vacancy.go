@@ -27,31 +27,31 @@ func (v vacancy) filledBy(members []*team.Participant) bool {
 	})
 }
 
-// addVacancy replaces any earlier vacancy of the same role. If there are too many, it drops the oldest.
-func (w *Wedding) addVacancy(v vacancy) {
-	w.dismissVacancy(v.name())
-	w.Vacancies = append(w.Vacancies, v)
-	if len(w.Vacancies) > team.MaxParticipants {
-		w.Vacancies = w.Vacancies[1:]
+// vacancies are a wedding's, oldest first.
+type vacancies []vacancy
+
+// add replaces any earlier vacancy of the same role. If there are too many, it drops the oldest.
+func (vs *vacancies) add(v vacancy) {
+	vs.dismiss(v.name())
+	*vs = append(*vs, v)
+	if len(*vs) > team.MaxParticipants {
+		*vs = (*vs)[1:]
 	}
 }
 
-func (w *Wedding) dismissVacancy(name string) {
-	w.Vacancies = slices.DeleteFunc(w.Vacancies, func(v vacancy) bool { return v.name() == name })
+func (vs *vacancies) dismiss(name string) {
+	*vs = slices.DeleteFunc(*vs, func(v vacancy) bool { return v.name() == name })
 }
 
-// closeVacancies removes the vacancies that have been filled.
-func (w *Wedding) closeVacancies() {
-	w.Vacancies = slices.DeleteFunc(w.Vacancies, func(v vacancy) bool { return v.filledBy(w.Participants.Active()) })
+// close removes the vacancies that have been filled.
+func (vs *vacancies) close(members team.Team) {
+	*vs = slices.DeleteFunc(*vs, func(v vacancy) bool { return v.filledBy(members.Active()) })
 }
 
-// vacancyProblems returns a problem for each vacancy, unless the wedding is cancelled.
-func (w *Wedding) vacancyProblems() (all []facts.Problem) {
-	if w.Facts.Status() == facts.Cancelled {
-		return nil
-	}
-	for _, v := range w.Vacancies {
-		if v.filledBy(w.Participants.Active()) { // an event has brought its supplier back
+// problems returns a problem for each vacancy.
+func (vs *vacancies) problems(members team.Team) (all []facts.Problem) {
+	for _, v := range *vs {
+		if v.filledBy(members.Active()) { // an event has brought its supplier back
 			continue
 		}
 		all = append(all, facts.Problem{

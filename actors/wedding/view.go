@@ -124,7 +124,7 @@ func (w *Wedding) View(owner facts.Owner) *View {
 	}
 	if len(owner) == 0 {
 		v.Unread = w.RemarkLog().Unread()
-		v.Conflicts = w.Conflicts()
+		v.Conflicts = w.Conflicts().All()
 		v.Problems = append(w.Recovery.problems(), w.problems()...)
 		v.Unreviewed = w.Recovery.Gap
 	}

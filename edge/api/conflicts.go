@@ -37,7 +37,7 @@ func (a *API) settleConflict(kind string) func(context.Context, *settleInput) (*
 			return nil, err
 		}
 		return a.editWedding(ctx, &patchWeddingInput{ID: in.ID, IfMatch: preconditionOf(ctx).header}, func(w *wedding.Wedding, e *weddings.Edit) error {
-			all := w.Conflicts()
+			all := w.Conflicts().All()
 			at := slices.IndexFunc(all, func(c facts.Conflict) bool { return c.Fact == in.Fact && c.Kind == kind })
 			switch {
 			case at < 0 && slices.ContainsFunc(all, func(c facts.Conflict) bool { return c.Fact == in.Fact && c.Kind == facts.Contradicts }):
@@ -47,7 +47,7 @@ func (a *API) settleConflict(kind string) func(context.Context, *settleInput) (*
 			case in.Value != "" && !facts.Same(in.Fact, in.Value, all[at].OtherValue):
 				return problem.New(problem.PreconditionFailed, "the other value is now %.80q, not %.80q; look at the conflict again", all[at].OtherValue, in.Value)
 			}
-			e.Changes, e.Approved = w.OtherValues(all[at]), true
+			e.Changes, e.Approved = w.Conflicts().OtherValues(all[at]), true
 			return nil
 		})
 	}

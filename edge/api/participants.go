@@ -69,7 +69,7 @@ func (a *API) participantView(ctx context.Context, w *wedding.Wedding, p *team.P
 	if callerOf(ctx).Plans() {
 		c, dir := a.cfg.Contacts.Of(contacts.Editor{}, p.Owner), a.cfg.Weddings.Directory()
 		if out.Email, out.Mobile = c.First(event.AddressEmail), c.First(event.AddressPhone); p.Phone != "" {
-			out.Phone = wedding.Completed(dir, p, dir.Methods(w, p)).Phone
+			out.Phone = dir.Complete(p, dir.Methods(w, p)).Phone
 		}
 	}
 	return out

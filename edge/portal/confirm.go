@@ -102,7 +102,7 @@ func methodsOf(dir wedding.Directory, w *wedding.Wedding, person string) (all []
 		if w.Tracker().PersonKey(r) != person && r.Owner.String() != person { // only the owner names a removed participant
 			continue
 		}
-		if m, ok := w.Describe(dir, r.Address); ok {
+		if m, ok := dir.DescribeFor(w.Agency, r.Address); ok {
 			add(m)
 		}
 	}

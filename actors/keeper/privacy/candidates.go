@@ -44,7 +44,7 @@ const mostTerms = 200
 // ownerVar is one variable of an owner. An empty name stands for any.
 type ownerVar struct{ name, id string }
 
-// personFilter passes every wedding in which [wedding.Wedding.Matches] or [wedding.Wedding.Scrub] finds a person. Such a wedding
+// personFilter passes every wedding in which [wedding.Privacy.Matches] or [wedding.Privacy.Scrub] finds a person. Such a wedding
 // need not have the address. It may only have an integration that sends there, or a participant whom that integration reaches.
 func (s *Service) personFilter(who *Subject) sift.Filter {
 	filter := sift.Filter(collect.Map(who.All, func(one *event.DataSubject) sift.Term { return sift.Address(one.Name) }))

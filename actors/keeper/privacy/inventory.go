@@ -100,7 +100,7 @@ func (inv *Inventory) add(id string, data []byte, now time.Time) any {
 	}
 	var mentions []wedding.Mention
 	for _, who := range inv.subjects {
-		mentions = slices.Concat(mentions, w.Forget(inv.dir, who), w.Scrub(who, now))
+		mentions = slices.Concat(mentions, w.Privacy().Forget(inv.dir, who), w.Privacy().Scrub(who, now))
 	}
 	if len(mentions) == 0 {
 		return nil

@@ -77,7 +77,7 @@ func (s *Service) addPerson(ctx context.Context, who *Subject, person, country s
 	return who.candidates.Each(ctx, func(key string, data []byte) error {
 		if w, err := keeper.Decode(data); err == nil && w.Private == nil && who.Custody.hasStoredWedding(key, w) { // Search handles a damaged wedding
 			for _, one := range who.All {
-				for _, m := range w.Matches(dir, one) {
+				for _, m := range w.Privacy().Matches(dir, one) {
 					who.addMatch(w, m, w.Rows(dir))
 				}
 			}

@@ -184,7 +184,7 @@ func (v *verdict) apply(ev *event.Event, st *facts.Statement, own map[string]str
 		ev.Payload = v.payload
 	}
 	if len(problems) > 0 {
-		v.wedding.Withhold(ev, st, problems)
+		v.wedding.Screener().Withhold(ev, st, problems)
 	}
 	return nil
 }

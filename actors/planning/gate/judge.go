@@ -119,13 +119,13 @@ func (g *Gate) compare(ctx context.Context, v verdict, ev *event.Event, w *weddi
 	var payload wedding.Payload
 	_ = event.Decode(ev.Payload, &payload) // an accepted payload is an object
 	v.wedding, v.problems = w, maps.Clone(v.problems)
-	v.forbidden = w.CheckAuthor(st)
-	if w.Complete(payload, st) {
+	v.forbidden = w.Screener().CheckAuthor(st)
+	if w.Screener().Complete(payload, st) {
 		completed := *ev
 		completed.Payload, _ = event.Encode(payload) // every value is valid JSON
 		v.payload, st = completed.Payload, g.Weddings.Statement(&completed)
 	}
-	for name, problem := range w.Check(payload, st, g.Weddings.Now()) {
+	for name, problem := range w.Screener().Check(payload, st, g.Weddings.Now()) {
 		v.problems[name] = cmp.Or(v.problems[name], problem)
 	}
 	if list := publishedList(st); list != nil && v.problems[facts.Schedule] == "" {
@@ -147,10 +147,10 @@ func (g *Gate) compare(ctx context.Context, v verdict, ev *event.Event, w *weddi
 // because it may have overtaken that.
 func warningFor(w *wedding.Wedding, st *facts.Statement) string {
 	var warnings []string
-	if proposed := w.Proposes(st); len(proposed) > 0 {
+	if proposed := w.Screener().Proposes(st); len(proposed) > 0 {
 		warnings = append(warnings, "only proposed to the planner: "+inWords(proposed))
 	}
-	if outdated := w.Outdated(st); len(outdated) > 0 {
+	if outdated := w.Screener().Outdated(st); len(outdated) > 0 {
 		warnings = append(warnings, "unchanged, because the wedding has values that are newer than occurredAt: "+inWords(outdated))
 	}
 	if supplier := facts.BookedSupplier(st); st.Event.Type == event.TypeBookingCancelled && supplier != nil && w.Participants.ParticipantOf(supplier) == nil {

@@ -54,7 +54,7 @@ type PreparedEdit struct {
 	base  *wedding.Wedding // from which it was made, or nil
 }
 
-// Draft returns the events for an edit of w. It returns the errors of [wedding.Wedding.Announce], [wedding.Wedding.CheckAuthor]
+// Draft returns the events for an edit of w. It returns the errors of [wedding.Wedding.Announce], [wedding.Screener.CheckAuthor]
 // and Edit.Prepare, or ErrNoChannel.
 func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	d.base = w
@@ -115,7 +115,7 @@ func (d *PreparedEdit) add(ev *event.Event, st *facts.Statement, e Edit, now tim
 	if st == nil {
 		return nil
 	}
-	if err := d.base.CheckAuthor(st); err != nil {
+	if err := d.base.Screener().CheckAuthor(st); err != nil {
 		return err
 	}
 	start := d.base.Interpret(st).Values()[facts.Start]
@@ -126,7 +126,7 @@ func (d *PreparedEdit) add(ev *event.Event, st *facts.Statement, e Edit, now tim
 	if !st.Disputes() && !facts.BySupplier(st) {
 		return nil
 	}
-	if proposal := d.base.Screen(ev, st); proposal != nil {
+	if proposal := d.base.Screener().Screen(ev, st); proposal != nil {
 		d.Events = append(d.Events, proposal)
 	}
 	return nil

@@ -7,14 +7,6 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 )
 
-// IDs returns the IDs of the wedding that a caller means by id, beginning with id. A couple's ID that is also another
-// wedding's is in its explicit form. It reads all stored weddings, so that it also finds the IDs of a wedding whose linking or
-// erasure was interrupted.
-func (c *Client) IDs(ctx context.Context, id string) ([]string, error) {
-	ids, _, err := privacy.New(c.s).RelatedIDs(ctx, id)
-	return ids, err
-}
-
 // Subjects returns the data subjects for a wedding's ID or, if person is set, for an address. country applies to a
 // number without a country code. It reads all stored weddings, and returns an *event.FieldError for an invalid or ambiguous subject.
 // The subjects of an agency's Client are limited to that agency.

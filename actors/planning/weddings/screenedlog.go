@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// ScreenedLog is the log for events from outside. It applies [wedding.Wedding.Screen] before it appends an event, so no
+// ScreenedLog is the log for events from outside. It applies [wedding.Screener.Screen] before it appends an event, so no
 // subscriber, mapping or replay sees a change that its sender may not make.
 //
 // During overload its methods wait, or fail with an *event.OverloadError.

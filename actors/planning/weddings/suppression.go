@@ -61,8 +61,3 @@ func (c *Client) SetSubscribed(ctx context.Context, m tracking.Method, subscribe
 	}
 	return nil
 }
-
-// Verified ends the suppression of an address that has received a verification code through an integration's account.
-func (c *Client) Verified(ctx context.Context, integration, address string) error {
-	return c.MarkVerified(ctx, integration, address)
-}

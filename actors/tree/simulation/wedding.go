@@ -217,7 +217,8 @@ func (a *actor) checkpoint(t *core.Task) {
 	saved := func(messaging.Effect) { a.step(core.Saved{Task: t}) }
 	w.after(a.process, w.upTo(pick(w, 15*ms, 500*ms)), func() {
 		a.send(t.Delivery, "checkpoint", saved, func(record *wedding.Wedding, m *messaging.Report) messaging.Effect {
-			if m.Step, m.To = messaging.StepDelivered, record.Unreported(m); len(m.To) > 0 {
+			m.Step, m.To = messaging.StepDelivered, record.Recipients.Unreported(m.To, m.Content)
+			if len(m.To) > 0 {
 				w.note("wedding: lost report repeated", a, t.Delivery)
 			}
 			effect := record.Report(m, w.clock())

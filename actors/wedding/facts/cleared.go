@@ -29,12 +29,6 @@ func clearedFields(payload map[string]json.RawMessage) (fields []string) {
 	return fields
 }
 
-// Clears reports whether an event lists fields as cleared.
-func Clears(ev *event.Event) bool {
-	var payload map[string]json.RawMessage
-	return event.Decode(ev.Payload, &payload) == nil && len(clearedFields(payload)) > 0
-}
-
 // SetCleared adds a field to a payload's cleared ones, or removes it.
 func SetCleared(payload map[string]json.RawMessage, field string, cleared bool) {
 	fields := clearedFields(payload)

@@ -25,7 +25,6 @@ const (
 	Schedule   = "schedule"
 	Layout     = "layout"
 	SetupTime  = "setupTime"
-	Advice     = "advice"
 	Status     = "status"
 
 	// BookingPrefix, followed by a booking's ID, names the fact that holds the booking's status.

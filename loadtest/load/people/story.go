@@ -237,3 +237,17 @@ func (s *story) Methods(_ *wedding.Wedding, p *team.Participant) []tracking.Meth
 
 // Describe implements wedding.Directory. Every recipient of a story is a participant, so none needs a description.
 func (s *story) Describe(tracking.Address) (tracking.Method, bool) { return tracking.Method{}, false }
+
+// DescribeFor implements wedding.Directory.
+func (s *story) DescribeFor(_ string, a tracking.Address) (tracking.Method, bool) {
+	return s.Describe(a)
+}
+
+// Complete implements wedding.Directory. A story has no contacts.
+func (*story) Complete(p *team.Participant, _ []tracking.Method) *team.Participant { return p }
+
+// Mapped implements wedding.Directory.
+func (*story) Mapped(*wedding.Wedding, string) bool { return true }
+
+// MisleadingTwins implements wedding.Directory. A story has only one wedding.
+func (*story) MisleadingTwins(*wedding.Wedding) []*wedding.Entry { return nil }

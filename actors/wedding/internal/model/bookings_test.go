@@ -182,7 +182,7 @@ func (l *ledger) check() {
 // isInDoubt reports whether the planner is asked to look at one of a supplier's bookings.
 func (l *ledger) isInDoubt(s *supplier) bool {
 	hers := func(c facts.Conflict) bool { return facts.IsBooking(c.Fact) && c.Participant == s.name }
-	return slices.ContainsFunc(l.w.Conflicts(), hers) && l.w.Checker().Attention(l.w.Bind(l.model), l.now) != nil && l.w.Entry().Attention
+	return slices.ContainsFunc(l.w.Conflicts().All(), hers) && l.w.Checker().Attention(l.w.Bind(l.model), l.now) != nil && l.w.Entry().Attention
 }
 
 func (l *ledger) needsPlanner(s *supplier) bool {

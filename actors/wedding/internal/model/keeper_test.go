@@ -14,15 +14,13 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// This file mirrors actors/keeper: the Keeper's commands, the directory and the policy.
+// This file imitates actors/keeper: the Keeper's commands, the directory and the policy.
 
 func (m *model) Passes(_ *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool {
 	return p.Owner != nil && slices.ContainsFunc(m.supplierOf(p.PersonKey()).inboxes, func(in *inbox) bool {
 		return (to == tracking.Address{} || to == in.Address) && in.passes(a.Type)
 	})
 }
-
-func (*model) TimeZone(string) string { return "" }
 
 func (m *model) Methods(_ *wedding.Wedding, p *team.Participant) (all []tracking.Method) {
 	for _, in := range m.supplierOf(p.PersonKey()).inboxes {
@@ -33,6 +31,10 @@ func (m *model) Methods(_ *wedding.Wedding, p *team.Participant) (all []tracking
 
 func (m *model) Describe(a tracking.Address) (tracking.Method, bool) {
 	return m.inboxes[a].Method, true
+}
+
+func (m *model) DescribeFor(_ string, a tracking.Address) (tracking.Method, bool) {
+	return m.Describe(a)
 }
 
 // command runs a command that is stored before it returns. If replans is set, it may change who is asked what.
@@ -58,7 +60,7 @@ func (m *model) wakeBy(at time.Time) {
 
 func (m *model) merge(statements ...*facts.Statement) {
 	m.w.Merge(m.now, statements...)
-	m.wakeBy(m.w.Alert(m.now))
+	m.wakeBy(m.w.Conflicts().Alert(m.now))
 }
 
 // wake takes the steps that are due, after the notices up to a number have been sent.
@@ -67,7 +69,7 @@ func (m *model) wake(sent uint64) {
 	again := m.w.BringUpToDate(m, m.now)
 	m.w.Due, m.saved = m.w.Reminder().Remind(m.w.Bind(m), m.reminders, m.now), nil
 	m.wakeBy(again)
-	m.wakeBy(m.w.Alert(m.now))
+	m.wakeBy(m.w.Conflicts().Alert(m.now))
 }
 
 // reconsider follows a change of a contact.

@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/weddingtest"
 )
 
 var (
@@ -74,6 +75,7 @@ func TestRareCases(t *testing.T) {
 
 // model is the world of one seed.
 type model struct {
+	weddingtest.Defaults
 	rand  *rand.Rand
 	trace *strings.Builder // nil unless the steps are printed
 	now   time.Time

@@ -9,19 +9,26 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
+// Screener checks a statement against a wedding before its event is accepted: what its author may change, and what it takes for
+// granted. It does not change the wedding.
+type Screener struct{ w *Wedding }
+
+// Screener returns the checks for the events that would change the wedding.
+func (w *Wedding) Screener() Screener { return Screener{w} }
+
 // Interpret returns what a statement means for this wedding. The result is s itself if nothing differs.
 func (w *Wedding) Interpret(s *facts.Statement) *facts.Statement {
-	return w.limitToSay(w.interpretBooking(s))
+	return w.Screener().limitToSay(w.bookings().interpret(s))
 }
 
 // limitToSay turns the values that a supplier may not set into proposals. Suppliers decide their own items and bookings, and a venue
 // also what it provides. The result is s itself if nothing differs.
-func (w *Wedding) limitToSay(s *facts.Statement) *facts.Statement {
-	if !w.isSuppliers(s) || facts.OnlyContext(s) {
+func (sc Screener) limitToSay(s *facts.Statement) *facts.Statement {
+	if !sc.isSuppliers(s) || facts.OnlyContext(s) {
 		return s
 	}
-	cancelled := w.CancelledBefore(s)
-	isVenue := s.FromVenue || w.isVenue(s.Author)
+	cancelled := sc.cancelledBefore(s)
+	isVenue := s.FromVenue || sc.isVenue(s.Author)
 	limited := *s
 	limited.Facts = nil
 	for _, f := range s.Facts {
@@ -43,41 +50,41 @@ func (w *Wedding) limitToSay(s *facts.Statement) *facts.Statement {
 }
 
 // isSuppliers reports whether a statement comes from a supplier, and is about the wedding that others share.
-func (w *Wedding) isSuppliers(s *facts.Statement) bool {
-	return facts.BySupplier(s) && !w.PlannedBy(s.Author) && w.Private == nil
+func (sc Screener) isSuppliers(s *facts.Statement) bool {
+	return facts.BySupplier(s) && !sc.w.PlannedBy(s.Author) && sc.w.Private == nil
 }
 
-// CancelledBefore reports whether all bookings of a statement's author were cancelled when it was made.
-func (w *Wedding) CancelledBefore(s *facts.Statement) bool {
-	p := w.Participants.ParticipantOf(s.Author)
+// cancelledBefore reports whether all bookings of a statement's author were cancelled when it was made.
+func (sc Screener) cancelledBefore(s *facts.Statement) bool {
+	p := sc.w.Participants.ParticipantOf(s.Author)
 	if p == nil || len(p.Bookings) == 0 {
 		return false
 	}
-	c := w.Snapshot().CancellationOf(p)
+	c := sc.w.Snapshot().CancellationOf(p)
 	return c != nil && c.At.Before(s.Stamp.Time())
 }
 
 // isVenue reports whether an owner is the wedding's venue, by its kind of ID or by one of its roles.
-func (w *Wedding) isVenue(owner facts.Owner) bool {
-	return owner[venueVar] != "" || slices.ContainsFunc(w.Participants.Active(), func(p *team.Participant) bool {
+func (sc Screener) isVenue(owner facts.Owner) bool {
+	return owner[venueVar] != "" || slices.ContainsFunc(sc.w.Participants.Active(), func(p *team.Participant) bool {
 		return p.Owner.Includes(owner) && facts.IsVenueRole(p.Role)
 	})
 }
 
 // CheckAuthor returns an *event.RefusalError if a statement's author may not even propose it.
-func (w *Wedding) CheckAuthor(s *facts.Statement) error {
-	if !w.isSuppliers(s) || !w.CancelledBefore(s) {
+func (sc Screener) CheckAuthor(s *facts.Statement) error {
+	if !sc.isSuppliers(s) || !sc.cancelledBefore(s) {
 		return nil
 	}
 	changesNothing := s.Event.Type == event.TypeBookingCancelled
-	if changesNothing || w.takesBackCancellation(s) {
+	if changesNothing || sc.takesBackCancellation(s) {
 		return nil
 	}
 	return &event.RefusalError{Forbidden: true, Reason: "the booking of " + s.Author.String() + " is cancelled; the planner must book the supplier again first"}
 }
 
 // takesBackCancellation reports whether a statement confirms a booking of a supplier who had cancelled it.
-func (w *Wedding) takesBackCancellation(s *facts.Statement) bool {
-	c := w.Snapshot().CancellationOf(w.Participants.ParticipantOf(s.Author))
+func (sc Screener) takesBackCancellation(s *facts.Statement) bool {
+	c := sc.w.Snapshot().CancellationOf(sc.w.Participants.ParticipantOf(s.Author))
 	return facts.StatedBooking(s) != "" && c.By == brief.BySupplier
 }
