@@ -34,7 +34,6 @@ type Client struct {
 	Retries int
 
 	base             *url.URL
-	raw              *api.Client
 	apiHTTP, rawHTTP http.Client
 	recorder         recorder
 }
@@ -64,10 +63,11 @@ func (f NodeFlags) Client() (*Client, error) {
 		return nil, err
 	}
 	config.HTTP = &c.rawHTTP
-	if c.raw, err = api.New(config); err != nil {
+	raw, err := api.New(config)
+	if err != nil {
 		return nil, err
 	}
-	c.Raw = c.raw.Operations()
+	c.Raw = raw.Operations()
 	return c, nil
 }
 
@@ -131,9 +131,6 @@ func (e *ProblemError) Error() string {
 // Explain converts an error of the API client into a message for the command's user.
 func (c *Client) Explain(err error) error {
 	if p, ok := errors.AsType[*api.Problem](err); ok {
-		if lacksEndpoint(p) || lacksImportOption(p) {
-			return c.earlierRelease()
-		}
 		return (*ProblemError)(p)
 	}
 	if err == nil || errors.Is(err, context.Canceled) {

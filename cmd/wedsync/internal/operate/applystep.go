@@ -189,9 +189,6 @@ func fetchStored(ctx context.Context, node *cli.Client) (s nodeResources, err er
 		return s, err
 	}
 	s.eventTypes, err = fetchByID(node, eventTypePages(ctx, node), func(t eventtypes.Type) string { return t.Name })
-	if cli.AwaitsUpgrade(err) || cli.HasStatus(err, http.StatusNotFound) {
-		return s, nil // older nodes have no event types API
-	}
 	maps.DeleteFunc(s.eventTypes, func(_ string, t eventtypes.Type) bool { return t.BuiltIn })
 	return s, err
 }

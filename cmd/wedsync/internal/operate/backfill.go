@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
+	api "github.com/wedsync/wedsync/edge/client"
 )
 
 type integrationsBackfillCmd struct {
@@ -52,15 +53,15 @@ type backfillSum struct {
 
 func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	sum := backfillSum{Run: cmp.Or(c.RunID, "run_"+strings.ToLower(rand.Text()[:16])), DryRun: c.DryRun, Events: []resend.BackfillCount{}}
-	in := map[string]any{"run": sum.Run, "since": c.Since, "until": c.Until, "dryRun": c.DryRun}
+	in := api.BackfillInputBody{Run: sum.Run, Since: c.Since, Until: c.Until, DryRun: c.DryRun}
 	counts := map[resend.BackfillCount]int{}
 	for {
-		var header []string
+		var params api.BackfillIntegrationParams
 		if !c.DryRun { // the key makes the node repeat its earlier response for a part that is already done
-			header = []string{"Idempotency-Key", fmt.Sprintf("%s:%s:%v", c.ID, sum.Run, in["after"])}
+			params.IdempotencyKey = fmt.Sprintf("%s:%s:%d", c.ID, sum.Run, in.After)
 		}
 		part, _, err := cli.Decode[backfillPart](node.Retry(ctx, func() (any, error) {
-			return nil, node.Backfill(ctx, c.ID, in, header...)
+			return node.Raw.BackfillIntegration(ctx, c.ID, in, &params)
 		}))
 		if err != nil && !c.DryRun {
 			return fmt.Errorf("after %d deliveries: %w; to resume, repeat the command with --run %s", sum.Sent, err, sum.Run)
@@ -77,7 +78,7 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cl
 		if part.Next == 0 {
 			break
 		}
-		in["since"], in["until"], in["after"] = part.Since, part.Until, part.Next
+		in.Since, in.Until, in.After = part.Since.Format(time.RFC3339Nano), part.Until.Format(time.RFC3339Nano), part.Next
 		p.Note(fmt.Sprint(sum.Sent, " deliveries so far"))
 	}
 	for e, n := range counts {

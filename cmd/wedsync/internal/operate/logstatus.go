@@ -27,13 +27,12 @@ func (logStatusCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) er
 	if p.JSON {
 		return p.Object(status.Log)
 	}
-	if r := status.Log.Retention; r.ConfiguredSeconds > 0 { // earlier releases do not report it
-		p.Say("Events go back %v; log.eventAge is %v.", time.Duration(r.Seconds)*time.Second, time.Duration(r.ConfiguredSeconds)*time.Second)
-		if r.Shortened {
-			p.Say("Routed events are removed early to make room. To keep them longer, raise log.maxStore or log.eventBytes.")
-		}
-		p.Say("")
+	r := status.Log.Retention
+	p.Say("Events go back %v; log.eventAge is %v.", time.Duration(r.Seconds)*time.Second, time.Duration(r.ConfiguredSeconds)*time.Second)
+	if r.Shortened {
+		p.Say("Routed events are removed early to make room. To keep them longer, raise log.maxStore or log.eventBytes.")
 	}
+	p.Say("")
 	return cli.List(p, status.Log.Streams, []string{"stream", "entries", "used", "limit"}, func(s journal.StreamStatus) []string {
 		return []string{s.Name, cli.Count(s.Messages), megabytes(s.Bytes), megabytes(s.MaxBytes)}
 	})

@@ -34,7 +34,7 @@ type mappingArg struct {
 // listedMapping is a mapping as the API shows it.
 type listedMapping struct {
 	event.Mapping
-	Title    string      `json:"title,omitempty"`   // its name or a generated description; older nodes omit it
+	Title    string      `json:"title,omitempty"`   // its name or a generated description
 	Contact  string      `json:"contact,omitempty"` // the contact that it belongs to
 	Revision uint64      `json:"revision,omitempty"`
 	Problems []api.Field `json:"problems,omitempty"`

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -23,8 +22,7 @@ type refusal struct {
 	cli.ProblemError
 }
 
-// refusals asks the node to validate a plan, and returns its objections with their line numbers. Older nodes
-// cannot validate in advance, so they reject an entry only when it is applied.
+// refusals asks the node to validate a plan, and returns its objections with their line numbers.
 func (s *manifest) refusals(ctx context.Context, node *cli.Client, plan []applyStep) error {
 	var wrong []error
 	reported := map[string]bool{}
@@ -34,9 +32,6 @@ func (s *manifest) refusals(ctx context.Context, node *cli.Client, plan []applyS
 			return err
 		}
 		answer, _, err := cli.Decode[struct{ Refused []refusal }](node.Response(node.Raw.CheckConfiguration(ctx, body, nil)))
-		if cli.AwaitsUpgrade(err) || cli.HasStatus(err, http.StatusNotFound, http.StatusMethodNotAllowed) {
-			return nil
-		}
 		if err != nil {
 			return err
 		}

@@ -22,9 +22,6 @@ type weddingsClearCmd struct {
 }
 
 func (c weddingsClearCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	if err := node.RequireImports(ctx); err != nil {
-		return err
-	}
 	if _, err := node.API.Wedding(ctx, c.ID); err != nil { // a mistyped ID must not create a wedding
 		return node.Explain(err)
 	}
@@ -61,9 +58,6 @@ type weddingsAddCmd struct {
 }
 
 func (c weddingsAddCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	if err := node.RequireImports(ctx); err != nil {
-		return err
-	}
 	all, err := node.API.Participants(ctx, c.ID)
 	if err != nil {
 		return node.Explain(err)
@@ -83,9 +77,6 @@ func (c weddingsAddCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer
 type weddingsRemoveCmd struct{ participantFlags }
 
 func (c weddingsRemoveCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	if err := node.RequireImports(ctx); err != nil {
-		return err
-	}
 	if err := node.API.RemoveParticipantWith(ctx, c.ID, c.Participant, api.ParticipantOptions{Notify: &c.Notify}); err != nil {
 		return node.Explain(err)
 	}
