@@ -6,21 +6,28 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rsa"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/big"
-	"slices"
+
+	"github.com/go-jose/go-jose/v4"
 )
 
 // minRSABits is the smallest key size that RS256 allows (RFC 7518 section 3.3).
 const minRSABits = 2048
 
-// webKey is a key (RFC 7518 section 6).
+// webKey has the members that define a public key (RFC 7518 section 6). A flaw in another member, such as a certificate,
+// must not make the key unusable.
 type webKey struct {
-	Kty, Kid, Use, Alg, Crv string
-	N, E, X, Y              string
+	Kty string `json:"kty"`
+	Kid string `json:"kid"`
+	Use string `json:"use,omitempty"`
+	Alg string `json:"alg,omitempty"`
+	Crv string `json:"crv,omitempty"`
+	N   string `json:"n,omitempty"`
+	E   string `json:"e,omitempty"`
+	X   string `json:"x,omitempty"`
+	Y   string `json:"y,omitempty"`
 }
 
 // ParseSet returns the RS256 and ES256 signing keys by ID. It skips other keys.
@@ -31,16 +38,14 @@ func ParseSet(data []byte) (map[string]any, error) {
 	}
 	keys := make(map[string]any, len(set.Keys))
 	for _, k := range set.Keys {
-		if k.Use != "" && k.Use != "sig" {
+		if !k.isSupported() {
 			continue
 		}
 		key, err := k.public()
 		if err != nil {
 			return nil, fmt.Errorf("key %.80q: %w", k.Kid, err)
 		}
-		if key != nil {
-			keys[k.Kid] = key
-		}
+		keys[k.Kid] = key
 	}
 	if len(keys) == 0 {
 		return nil, errors.New("the key set has no RS256 or ES256 key")
@@ -48,28 +53,24 @@ func ParseSet(data []byte) (map[string]any, error) {
 	return keys, nil
 }
 
-// public returns the public key, or nil if the key type is not supported.
-func (k webKey) public() (key any, err error) {
-	decode := func(name, text string) []byte {
-		data, wrong := base64.RawURLEncoding.DecodeString(text)
-		if wrong != nil && err == nil {
-			err = fmt.Errorf("%s: %w", name, wrong)
-		}
-		return data
+// isSupported reports whether the key is for RS256 or ES256 signatures.
+func (k webKey) isSupported() bool {
+	if cmp.Or(k.Use, "sig") != "sig" {
+		return false
 	}
-	switch {
-	case k.Kty == "RSA" && (k.Alg == "" || k.Alg == "RS256"):
-		n, e := new(big.Int).SetBytes(decode("n", k.N)), new(big.Int).SetBytes(decode("e", k.E))
-		if !e.IsInt64() || e.Int64() < 3 || e.Int64() > 1<<31-1 {
-			return nil, cmp.Or(err, errors.New("e is not a valid RSA exponent"))
-		}
-		key = &rsa.PublicKey{N: n, E: int(e.Int64())}
-		return key, cmp.Or(err, Check(key))
-	case k.Kty == "EC" && k.Crv == "P-256":
-		key, wrong := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), slices.Concat([]byte{4}, decode("x", k.X), decode("y", k.Y)))
-		return key, cmp.Or(err, wrong)
+	if k.Kty == "RSA" {
+		return cmp.Or(k.Alg, "RS256") == "RS256"
 	}
-	return nil, nil
+	return k.Kty == "EC" && k.Crv == "P-256"
+}
+
+func (k webKey) public() (any, error) {
+	text, _ := json.Marshal(k) // strings always encode
+	var parsed jose.JSONWebKey
+	if err := parsed.UnmarshalJSON(text); err != nil {
+		return nil, err
+	}
+	return parsed.Key, Check(parsed.Key)
 }
 
 // Check returns an error if the key cannot be used for RS256 or ES256.
