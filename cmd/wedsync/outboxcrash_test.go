@@ -48,6 +48,22 @@ func (l *forgetfulLog) Append(_ context.Context, ev *event.Event) (journal.Appen
 	return journal.Appended{Seq: uint64(len(l.entries))}, err
 }
 
+func (l *forgetfulLog) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	return appendEach(ctx, l, events)
+}
+
+// appendEach implements AppendAll with a fake log's Append.
+func appendEach(ctx context.Context, log ingest.Appender, events []*event.Event) (stored []journal.Appended, err error) {
+	for _, ev := range events {
+		at, err := log.Append(ctx, ev)
+		if err != nil {
+			return stored, err
+		}
+		stored = append(stored, at)
+	}
+	return stored, nil
+}
+
 func (l *forgetfulLog) Bounds(context.Context) (first, last uint64, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

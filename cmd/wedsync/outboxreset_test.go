@@ -38,6 +38,10 @@ func (l *haltingLog) Append(ctx context.Context, ev *event.Event) (journal.Appen
 	return l.forgetfulLog.Append(ctx, ev)
 }
 
+func (l *haltingLog) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	return appendEach(ctx, l, events)
+}
+
 // readAround drains the outbox, and calls interrupt while the reader is halted.
 func (l *haltingLog) readAround(t *testing.T, db *postgres, interrupt func()) {
 	t.Helper()

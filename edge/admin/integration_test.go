@@ -248,7 +248,7 @@ func TestSampleOfCustomEventType(t *testing.T) {
 		log, _ := c.History.(*journal.Journal)
 		config, err := log.KV(t.Context(), "config")
 		must(t, err)
-		types, err = eventtypes.Open(t.Context(), config, zerolog.Nop())
+		types, err = eventtypes.Open(t.Context(), config, nil, zerolog.Nop())
 		must(t, err)
 		t.Cleanup(types.Close)
 		c.EventTypes = types

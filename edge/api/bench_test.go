@@ -26,6 +26,10 @@ func (nowhere) Append(context.Context, *event.Event) (journal.Appended, error) {
 	return journal.Appended{Seq: 1}, nil
 }
 
+func (nowhere) AppendAll(_ context.Context, events []*event.Event) ([]journal.Appended, error) {
+	return make([]journal.Appended, len(events)), nil
+}
+
 // BenchmarkPublishHandler measures a publish without the connection and the log.
 func BenchmarkPublishHandler(b *testing.B) {
 	const body = `{"type":"timeline.updated","payload":{"coupleId":"c-4711","ceremonyTime":"2026-06-20T16:00:00+02:00","venue":{"name":"Old Mill","guests":120},` +

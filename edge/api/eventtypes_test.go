@@ -21,7 +21,7 @@ func TestEventTypes(t *testing.T) {
 		log, _ := c.History.(*journal.Journal)
 		config, err := log.KV(t.Context(), "config")
 		must(t, err)
-		types, err = eventtypes.Open(t.Context(), config, zerolog.Nop())
+		types, err = eventtypes.Open(t.Context(), config, nil, zerolog.Nop())
 		must(t, err)
 		c.EventTypes = types
 		c.Publisher, err = ingest.New(ingest.Config{Log: log, Check: types.Check})

@@ -53,13 +53,9 @@ func BuiltIn() *Catalogue {
 	return &Catalogue{builtIn: builtIn(), own: map[string]customType{}, cancel: func() {}, log: zerolog.Nop()}
 }
 
-// Open loads the custom types and watches for changes until Close. ctx limits only the initial load.
-func Open(ctx context.Context, bucket Bucket, log zerolog.Logger) (*Catalogue, error) {
-	return OpenSupervised(ctx, bucket, nil, log)
-}
-
-// OpenSupervised is like Open, but restarts the watch after a panic.
-func OpenSupervised(ctx context.Context, bucket Bucket, jobs *job.Supervisor, log zerolog.Logger) (*Catalogue, error) {
+// Open loads the custom types and watches for changes until Close. ctx limits only the initial load. jobs, which may be nil,
+// restarts the watch after a panic.
+func Open(ctx context.Context, bucket Bucket, jobs *job.Supervisor, log zerolog.Logger) (*Catalogue, error) {
 	c := BuiltIn()
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	c.bucket, c.log, c.cancel = bucket, log, cancel

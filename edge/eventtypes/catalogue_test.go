@@ -28,7 +28,7 @@ func open(t *testing.T, log *journal.Journal) *eventtypes.Catalogue {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := eventtypes.Open(t.Context(), bucket, zerolog.Nop())
+	c, err := eventtypes.Open(t.Context(), bucket, nil, zerolog.Nop())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -118,6 +118,10 @@ func (l *failing) Append(ctx context.Context, ev *event.Event) (journal.Appended
 	return l.memoryLog.Append(ctx, ev)
 }
 
+func (l *failing) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	return appendEach(ctx, l, events)
+}
+
 // BenchmarkPublishAll measures the cost per event in a list, without the log.
 func BenchmarkPublishAll(b *testing.B) {
 	in := newIngest(b, ingest.Config{Log: nowhere{}})

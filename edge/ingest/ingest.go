@@ -21,6 +21,9 @@ import (
 // bytes. Implementations must be safe for concurrent use.
 type Appender interface {
 	Append(ctx context.Context, ev *event.Event) (journal.Appended, error)
+	// AppendAll gives concurrent calls the same order on all channels. On error, it returns the positions of the leading
+	// events that are durable.
+	AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error)
 }
 
 // Config configures [New].

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/ingest"
 )
 
 // memoryLog is a fake journal that records the appended events.
@@ -36,6 +37,22 @@ func (l *memoryLog) Append(_ context.Context, ev *event.Event) (journal.Appended
 	return journal.Appended{Seq: uint64(len(l.events))}, nil
 }
 
+func (l *memoryLog) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	return appendEach(ctx, l, events)
+}
+
+// appendEach implements AppendAll with a fake log's Append.
+func appendEach(ctx context.Context, log ingest.Appender, events []*event.Event) (stored []journal.Appended, err error) {
+	for _, ev := range events {
+		at, err := log.Append(ctx, ev)
+		if err != nil {
+			return stored, err
+		}
+		stored = append(stored, at)
+	}
+	return stored, nil
+}
+
 func (l *memoryLog) all() []event.Event {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -47,4 +64,8 @@ type nowhere struct{}
 
 func (nowhere) Append(context.Context, *event.Event) (journal.Appended, error) {
 	return journal.Appended{Seq: 1}, nil
+}
+
+func (l nowhere) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	return appendEach(ctx, l, events)
 }

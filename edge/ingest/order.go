@@ -24,14 +24,6 @@ const (
 	maxAppendBytes = 8 << 20
 )
 
-// orderedAppender is an Appender that gives concurrent calls the same order on all channels. On error, AppendAll
-// returns the positions of the leading events that are durable.
-type orderedAppender interface {
-	AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error)
-}
-
-var _ orderedAppender = (*journal.Journal)(nil)
-
 // channelCopy is one channel's copy of a broadcast event.
 type channelCopy struct {
 	ev      *event.Event
@@ -131,17 +123,14 @@ func nextAppend(group []channelCopy) (events []*event.Event, size int) {
 	return events, size
 }
 
-// appendAll is like orderedAppender.AppendAll. If the log lacks that method, each channel has its own order.
-func (in *Ingest) appendAll(ctx context.Context, events []*event.Event) (stored []journal.Appended, err error) {
-	if log, ok := in.cfg.Log.(orderedAppender); ok && len(events) > 1 {
-		return log.AppendAll(ctx, events)
+// appendAll is like [Appender.AppendAll], but uses the cheaper Append for a single event.
+func (in *Ingest) appendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	if len(events) > 1 {
+		return in.cfg.Log.AppendAll(ctx, events)
 	}
-	for _, ev := range events {
-		at, err := in.cfg.Log.Append(ctx, ev)
-		if err != nil {
-			return stored, err
-		}
-		stored = append(stored, at)
+	at, err := in.cfg.Log.Append(ctx, events[0])
+	if err != nil {
+		return nil, err
 	}
-	return stored, nil
+	return []journal.Appended{at}, nil
 }

@@ -163,7 +163,7 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], Codes: buckets["answers"], Owners: n.registry, Logger: zerolog.Nop(), Now: today})
 	must(t, err)
 	t.Cleanup(n.calendars.Close)
-	n.types, err = eventtypes.Open(t.Context(), buckets["config"], zerolog.Nop())
+	n.types, err = eventtypes.Open(t.Context(), buckets["config"], nil, zerolog.Nop())
 	must(t, err)
 	t.Cleanup(n.types.Close)
 	a, err := api.New(api.Config{

@@ -233,7 +233,10 @@ func (everybody) Find(id string) (webhook.Party, bool) {
 	}, true
 }
 
-type collector struct{ drafts []ingest.Draft }
+type collector struct {
+	webhook.Publisher // nil, because no message is withheld
+	drafts            []ingest.Draft
+}
 
 func (c *collector) Publish(_ context.Context, d ingest.Draft) (ingest.Receipt, error) {
 	c.drafts = append(c.drafts, d)

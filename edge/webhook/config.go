@@ -56,14 +56,9 @@ func (r Registry) Find(id string) (Party, bool) {
 // Publisher appends events to the log. *ingest.Ingest implements it.
 type Publisher interface {
 	Publish(ctx context.Context, d ingest.Draft) (ingest.Receipt, error)
-}
-
-// preparer is a Publisher that can return a draft's event without appending it. Any other cannot withhold a message.
-type preparer interface {
+	// Prepare returns a draft's event without appending it.
 	Prepare(d ingest.Draft) (*event.Event, error)
 }
-
-var _ preparer = (*ingest.Ingest)(nil)
 
 // Seen remembers event IDs for longer than the log's deduplication window. The journal's "seen" bucket
 // implements it.

@@ -38,6 +38,7 @@ func TestMain(m *testing.M) {
 
 // node serves the webhook routes with a real log and a real registry.
 type node struct {
+	*ingest.Ingest
 	url      string
 	journal  *journal.Journal
 	registry *registry.Registry
@@ -138,7 +139,7 @@ func start(tb testing.TB, change func(*webhook.Config)) *node {
 	n.openRegistry(tb)
 	in, err := ingest.New(ingest.Config{Log: j, Now: n.clock.now})
 	must(tb, err)
-	n.publish = in.Publish
+	n.Ingest, n.publish = in, in.Publish
 	n.seen.Bucket, err = j.KV(tb.Context(), "seen")
 	must(tb, err)
 	cfg := webhook.Config{

@@ -248,12 +248,9 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 // store publishes a message unless it is withheld, and then lets it have its other effects.
 func (h *Handler) store(ctx context.Context, m *event.Message, d ingest.Draft) (receipt ingest.Receipt, err error) {
 	var withheld *event.Event
-	switch p, ok := h.cfg.Publisher.(preparer); {
-	case !ok && m.Withheld:
-		return h.cfg.Publisher.Publish(ctx, d)
-	case m.Withheld:
-		withheld, err = p.Prepare(d)
-	default:
+	if m.Withheld {
+		withheld, err = h.cfg.Publisher.Prepare(d)
+	} else {
 		receipt, err = h.cfg.Publisher.Publish(ctx, d)
 	}
 	if err != nil || receipt.Duplicate || m.Stored == nil {

@@ -53,6 +53,11 @@ func (l unusedLog) Append(_ context.Context, ev *event.Event) (journal.Appended,
 	return journal.Appended{}, nil
 }
 
+func (l unusedLog) AppendAll(_ context.Context, events []*event.Event) ([]journal.Appended, error) {
+	l.t.Errorf("%+v were published", events)
+	return make([]journal.Appended, len(events)), nil
+}
+
 func TestAWithheldMessageIsAcceptedOnceAndNotPublished(t *testing.T) {
 	t.Parallel()
 	var calls atomic.Int64

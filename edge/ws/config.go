@@ -32,6 +32,8 @@ type Feed interface {
 	// News returns the newest sequence of each channel that has entries after the given sequence. The result is
 	// complete up to upTo.
 	News(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error)
+	// Recent is like News, but uses only this node's memory. ok is false if that does not reach back to after.
+	Recent(channels []string, after uint64) (newest map[string]uint64, upTo uint64, ok bool)
 }
 
 // History provides the log's stored entries. History and HistoryLast see every entry that was appended before

@@ -27,7 +27,7 @@ type hub struct {
 	shared   shared[logBounds]
 	ages     ages // used only by the sweep
 
-	lists      *livelist.Updater   // nil if Config.Weddings provides no lists
+	lists      *livelist.Updater   // nil without Config.Weddings
 	stateReads *semaphore.Weighted // limits the reads of state feeds
 	unreadable zerolog.Logger      // limited to one line a minute, because an outage affects every state feed
 
@@ -50,8 +50,8 @@ func newHub(cfg Config, m *metrics) (*hub, error) {
 		cfg.Nodes.Handle(kindPresence, h.serve)
 		cfg.Nodes.Handle(kindRooms, h.serveRooms)
 	}
-	if source, ok := cfg.Weddings.(livelist.Source); ok {
-		h.lists = livelist.New(source, cfg.Now, cfg.CommandTimeout, h.unreadable)
+	if cfg.Weddings != nil {
+		h.lists = livelist.New(cfg.Weddings, cfg.Now, cfg.CommandTimeout, h.unreadable)
 		h.tasks.Go(func() { h.lists.Run(h.ctx) })
 	}
 	h.tasks.Go(h.sweep)

@@ -88,6 +88,10 @@ func (emptyLog) Resumed() <-chan struct{} { return nil }
 
 func (emptyLog) Bounds(context.Context) (first, last uint64, err error) { return 1, 0, nil }
 
+func (emptyLog) Recent([]string, uint64) (newest map[string]uint64, upTo uint64, ok bool) {
+	return nil, 0, false
+}
+
 func (emptyLog) News(context.Context, []string, uint64) (newest map[string]uint64, upTo uint64, err error) {
 	return nil, 0, nil
 }

@@ -13,18 +13,16 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/edge/internal/present"
+	"github.com/wedsync/wedsync/edge/ws/internal/livelist"
 )
 
 // Weddings provides the records that state channels present. Lists also need Find, WatchKey and WatchIndex of actors.Weddings.
 type Weddings interface {
-	// Get returns the current record for an ID or alias, or wedding.ErrNotFound.
-	Get(ctx context.Context, id string) (*wedding.Wedding, error)
+	livelist.Source
+	present.RowLister
 	// Watch calls changed when the record with exactly this ID may have changed. Calls can be lost.
 	Watch(id string, changed func()) (stop func())
-	// Rows returns who has which of a wedding's facts.
-	Rows(w *wedding.Wedding) []messaging.Row
 }
 
 // stateFollower keeps a subscriber of a state channel up to date.

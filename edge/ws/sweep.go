@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // grace is how long the sweep waits for an entry to arrive live before it reads the entry from the log.
@@ -46,19 +45,10 @@ func (h *hub) sweep() {
 	}
 }
 
-// recentLog is a Log that remembers which channels had entries recently. See [journal.Journal.Recent].
-type recentLog interface {
-	Recent(channels []string, after uint64) (newest map[string]uint64, upTo uint64, ok bool)
-}
-
-var _ recentLog = (*journal.Journal)(nil)
-
 // news is like Feed.News, but asks the log only if this node's memory does not reach back to after.
 func (h *hub) news(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error) {
-	if log, ok := h.journal.(recentLog); ok {
-		if newest, upTo, ok := log.Recent(channels, after); ok {
-			return newest, upTo, nil
-		}
+	if newest, upTo, ok := h.journal.Recent(channels, after); ok {
+		return newest, upTo, nil
 	}
 	return h.journal.News(ctx, channels, after)
 }

@@ -132,7 +132,7 @@ func (n *Node) openRegistry(ctx context.Context) (err error) {
 // openIngress opens the components that accept events and vendor webhooks.
 func (n *Node) openIngress(ctx context.Context) (err error) {
 	n.proxies = networks(n.cfg.WS.TrustedProxies)
-	if n.types, err = eventtypes.OpenSupervised(ctx, n.buckets.config, n.jobs, n.part("event types")); err != nil {
+	if n.types, err = eventtypes.Open(ctx, n.buckets.config, n.jobs, n.part("event types")); err != nil {
 		return err
 	}
 	n.onClose(func(context.Context) { n.types.Close() })

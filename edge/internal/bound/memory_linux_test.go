@@ -73,7 +73,7 @@ func TestCostlyPayloadsAndSchemas(t *testing.T) {
 	// An earlier version stored this type. Its maximum is beyond the limit for new types.
 	_, err = bucket.Put(t.Context(), "type.sums", []byte(`{"name":"sums","check":true,"schema":{"properties":{"all":{"items":{"type":"integer","minimum":0,"maximum":1e2000}}}}}`))
 	check(t, err)
-	types, err := eventtypes.Open(t.Context(), bucket, zerolog.Nop())
+	types, err := eventtypes.Open(t.Context(), bucket, nil, zerolog.Nop())
 	check(t, err)
 	defer types.Close()
 	in, err := ingest.New(ingest.Config{Log: log, Check: types.Check})

@@ -18,24 +18,18 @@ type Recipients struct {
 // RowLister provides the rows of a wedding's recipients.
 type RowLister interface {
 	Rows(w *wedding.Wedding) []messaging.Row
-}
-
-// removalLister is implemented by a RowLister that knows which removed suppliers have not been notified.
-type removalLister interface {
+	// RemovedRows returns the removed suppliers who have not been notified.
 	RemovedRows(w *wedding.Wedding) []messaging.Row
 }
 
 // RecipientsOf returns a wedding's recipients as its planner sees them.
 func RecipientsOf(all RowLister, w *wedding.Wedding) Recipients {
-	out := Recipients{Version: w.Version, Items: []messaging.Row{}, Unreviewed: w.Recovery.Gap}
+	out := Recipients{Version: w.Version, Items: []messaging.Row{}, Removed: all.RemovedRows(w), Unreviewed: w.Recovery.Gap}
 	for _, row := range all.Rows(w) {
 		if p := w.Participants.ParticipantByID(row.Participant); p != nil && row.Kind == tracking.KindParticipant {
 			row.CallTimes = w.Snapshot().CallTimes(p)
 		}
 		out.Items = append(out.Items, row)
-	}
-	if lister, ok := all.(removalLister); ok {
-		out.Removed = lister.RemovedRows(w)
 	}
 	return out
 }

@@ -31,6 +31,7 @@ const (
 
 // Source provides the weddings and their index; see actors.Weddings.
 type Source interface {
+	// Get returns the current record for an ID or alias, or facts.ErrNotFound.
 	Get(ctx context.Context, id string) (*wedding.Wedding, error)
 	Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, error)
 	WatchKey(key string, changed func()) (stop func())
