@@ -16,6 +16,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/demo"
@@ -194,7 +195,7 @@ func TestNodeServesWithoutItsClickHouse(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ dsn, says string }{
 		"server is down":    {"clickhouse://" + downAddr(t) + "/wedsync", "not connected since"},
-		"engine is missing": {node.ClickHouseAuto, "none: "},
+		"engine is missing": {recording.Auto, "none: "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -212,7 +213,7 @@ func TestNodeServesWithoutItsClickHouse(t *testing.T) {
 func TestNodeStopsIfRequiredEngineIsMissing(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
-	c.ClickHouse.DSN, c.ClickHouse.Library = node.ClickHouseEmbedded, "/does/not/exist"
+	c.ClickHouse.DSN, c.ClickHouse.Library = recording.Embedded, "/does/not/exist"
 	var logs bytes.Buffer
 	c.Logger = zerolog.New(zerolog.SyncWriter(&logs))
 	n, err := node.Start(t.Context(), c)

@@ -12,6 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
@@ -225,7 +226,7 @@ func TestKubernetesNodes(t *testing.T) {
 		}
 		cfg := configured(t, name, settings, c.Args, environ)
 		if cfg.Node.Name != name || !slices.Equal(cfg.Cluster.Join, join) || !slices.Equal(cfg.Cluster.Roles, w.roles) ||
-			cfg.Cluster.Advertise != "[10.1.2.3]:7946" || cfg.ClickHouse.DSN == node.ClickHouseAuto {
+			cfg.Cluster.Advertise != "[10.1.2.3]:7946" || cfg.ClickHouse.DSN == recording.Auto {
 			t.Errorf("%s is configured as %+v, of %s; want it to join %v", name, cfg.Cluster, cfg.Node.Name, join)
 		}
 		checkPod(t, name, w.kubeManifest, cfg)

@@ -9,7 +9,7 @@ var internalLimits = strings.Fields(`
 	access.maxWrites address.maxDigits address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords
 	analytics.maxBatchWait analytics.maxFilterBytes analytics.maxPoints analytics.maxRetry analytics.maxWindows
 	api.MaxDraftBytes api.maxHistoryBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
-	client.maxProblem client.maxWait clients.MaxBytes clients.MaxRows clients.MaxUnpacked cluster.maxKeys
+	client.maxProblem client.maxWait cluster.maxKeys
 	contacts.maxReplaced contacts.maxTries convert.maxPeople convert.MaxWebhookText delivery.maxDrain
 	delivery.maxInterval delivery.maxPostponeDelay delivery.maxRefusalDelay
 	delivery.maxPoolAge delivery.maxTLSSessions oneoff.maxReplacements
@@ -25,7 +25,7 @@ var internalLimits = strings.Fields(`
 	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions table.maxDetails
 	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows
 	icalendar.maxZoneParts privacy.maxNumberDigits
-	table.maxTextBytes table.MaxUnpacked table.maxXMLDepth webhook.maxSecretBytes weddings.MaxBytes keeper.maxUnpacked
+	table.maxTextBytes table.MaxUnpacked table.maxXMLDepth webhook.maxSecretBytes keeper.maxUnpacked
 	email.maxPassages weddings.maxWords replies.maxYesBytes window.maxWindows ws.maxJoin ws.maxReady
 	actors.Config.Buffer actors.Config.BufferBytes
 	core.maxSighted delivery.maxMailIdle delivery.maxMailsPerConnection facts.maxDetails icalendar.maxChanges

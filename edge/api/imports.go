@@ -7,14 +7,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/importer"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 const importTimeout = 30 * time.Minute
 
 func (a *API) routeImports(r router) {
 	handle(r, "import-weddings", "POST /api/imports", a.importWeddings, needs(access.WeddingsWrite),
-		"Create and update weddings from a spreadsheet or a calendar", maxBody(weddings.MaxBytes*4/3+1<<20), timeout(importTimeout),
+		"Create and update weddings from a spreadsheet or a calendar", maxBody(table.MaxBytes*4/3+1<<20), timeout(importTimeout),
 		details("It applies only the cells that have changed since the last import, so it can be repeated. It changes nothing while the report has mistakes or open questions."))
 	handle(r, "export-weddings", "GET /api/weddings.csv", a.exportWeddings, needs(access.WeddingsRead),
 		"Export all weddings and their suppliers as CSV", timeout(importTimeout), produces("text/csv"), details("Importing the file changes nothing."+plannersOnlyDoc))
@@ -29,7 +29,7 @@ func (l Local) Import(ctx context.Context, in importer.Import) (*importer.Import
 
 func (a *API) routeContactImport(r router) {
 	handle(r, "import-contacts", "POST /api/imports/contacts", a.importContacts, needs(access.ContactsRead, access.ContactsWrite),
-		"Create and complete contacts from a spreadsheet or vCards", maxBody(weddings.MaxBytes*4/3+1<<20), timeout(importTimeout),
+		"Create and complete contacts from a spreadsheet or vCards", maxBody(table.MaxBytes*4/3+1<<20), timeout(importTimeout),
 		details("An existing contact only gains the values that it lacks, so the import can be repeated. It changes nothing while the report has mistakes."))
 }
 

@@ -8,12 +8,12 @@ import (
 	"net/http"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/pipeline/profiles"
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
-	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -65,7 +65,7 @@ func (a *API) syncProfiles(ctx context.Context, in *syncProfilesInput) (_ *body[
 // cleanProfile sanitizes a profile in the same way as an event payload. It does not sanitize an invalid
 // profile, because the engine reports the error and does not store the profile.
 func (a *API) cleanProfile(p *event.Profile) (clean event.Profile, err error) {
-	p.Phone = input.Phone(p.Phone)
+	p.Phone = address.Tidy(p.Phone)
 	if p.Check() != nil { // the client id must be valid, because it becomes part of a channel name
 		return *p, nil
 	}

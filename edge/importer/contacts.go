@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	contactfile "github.com/wedsync/wedsync/edge/input/contacts"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 )
@@ -44,11 +44,11 @@ type ContactImportReport struct {
 	Unchanged int               `json:"unchanged"`
 	Contacts  []ImportedContact `json:"contacts"`
 
-	Layout   *weddings.Layout `json:"layout,omitempty" doc:"With review, every sheet and column."`
-	Columns  []ImportColumn   `json:"columns,omitempty"`
-	Notes    []string         `json:"notes,omitempty" doc:"How the file was interpreted, and which values are left out."`
-	Mistakes []string         `json:"mistakes,omitempty" doc:"What must be corrected first."`
-	Skipped  []string         `json:"skipped,omitempty" doc:"With skipMistakes, the mistakes in the cells and rows that are left out."`
+	Layout   *table.FileLayout `json:"layout,omitempty" doc:"With review, every sheet and column."`
+	Columns  []ImportColumn    `json:"columns,omitempty"`
+	Notes    []string          `json:"notes,omitempty" doc:"How the file was interpreted, and which values are left out."`
+	Mistakes []string          `json:"mistakes,omitempty" doc:"What must be corrected first."`
+	Skipped  []string          `json:"skipped,omitempty" doc:"With skipMistakes, the mistakes in the cells and rows that are left out."`
 }
 
 // ImportedContact is a supplier's contact after the import.
@@ -123,7 +123,7 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 // inspectContacts parses a list. In a review, it applies the remembered choices, and returns the layout to remember. The only title
 // of that is a checksum, so it fits no file of weddings.
 func inspectContacts(env Env, o ContactImport) (t *contactfile.Table, layout registry.Layout, err error) {
-	options := contactfile.Options{Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Review: o.Review}
+	options := table.Options{Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Review: o.Review}
 	t, err = contactfile.Inspect(o.File, options)
 	if !o.Review {
 		return t, layout, err

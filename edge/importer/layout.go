@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -80,7 +81,7 @@ func titlesOf(t *weddings.Table) []string {
 	return titles
 }
 
-func columnsOf(l *weddings.Layout) (all []ImportColumn) {
+func columnsOf(l *table.FileLayout) (all []ImportColumn) {
 	for _, c := range l.Columns {
 		all = append(all, ImportColumn{Title: cmp.Or(c.Title, c.Key), Field: c.Field})
 	}
@@ -103,7 +104,7 @@ func fits(l registry.Layout, titles []string) bool {
 const confirmation = "confirmed"
 
 // signature changes if a column is added, renamed or moved, or is understood differently. Without titles, it includes the sheet.
-func signature(l *weddings.Layout) string {
+func signature(l *table.FileLayout) string {
 	parts := []string{l.Sheet}
 	for _, c := range l.Columns {
 		parts = append(parts, c.Key, c.Field)

@@ -3,7 +3,7 @@ package importer
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // Import is a file of weddings, with what is needed to read it.
@@ -38,13 +38,13 @@ type ImportReport struct {
 	Deliveries int            `json:"deliveries"`
 	Weddings   []*ImportedRow `json:"weddings"`
 
-	Layout    *weddings.Layout `json:"layout,omitempty" doc:"With step, every sheet and column."`
-	Columns   []ImportColumn   `json:"columns,omitempty"`
-	Notes     []string         `json:"notes,omitempty" doc:"How the file was interpreted."`
-	Doubts    []string         `json:"doubts,omitempty" doc:"What was left out or assumed. A person should read them before the import."`
-	Mistakes  []string         `json:"mistakes,omitempty" doc:"What must be corrected first."`
-	Questions []ImportQuestion `json:"questions,omitempty" doc:"Each needs an answer first. Until then, the report shows the import without the doubtful part."`
-	Skipped   []ImportSkipped  `json:"skipped,omitempty" doc:"The weddings that are left out."`
+	Layout    *table.FileLayout `json:"layout,omitempty" doc:"With step, every sheet and column."`
+	Columns   []ImportColumn    `json:"columns,omitempty"`
+	Notes     []string          `json:"notes,omitempty" doc:"How the file was interpreted."`
+	Doubts    []string          `json:"doubts,omitempty" doc:"What was left out or assumed. A person should read them before the import."`
+	Mistakes  []string          `json:"mistakes,omitempty" doc:"What must be corrected first."`
+	Questions []ImportQuestion  `json:"questions,omitempty" doc:"Each needs an answer first. Until then, the report shows the import without the doubtful part."`
+	Skipped   []ImportSkipped   `json:"skipped,omitempty" doc:"The weddings that are left out."`
 }
 
 // ImportSkipped is a wedding in the file that is not imported.

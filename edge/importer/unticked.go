@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
@@ -17,7 +18,7 @@ const (
 )
 
 // rowChecksums identifies each line by its text, so that it can move within the file. Identical lines are numbered.
-func rowChecksums(l *weddings.Layout) map[int]string {
+func rowChecksums(l *table.FileLayout) map[int]string {
 	sums, seen := map[int]string{}, map[string]int{}
 	for _, line := range slices.Sorted(maps.Keys(l.Lines)) {
 		text := l.Lines[line]

@@ -76,13 +76,6 @@ var closeReasons = map[CloseCode]string{
 	CloseConnectTimeout: "connect timeout",
 }
 
-// Reconnects reports whether the SDKs reconnect automatically after this code.
-func (c CloseCode) Reconnects() bool {
-	terminal := c >= 3500 && c <= 3999
-	customTerminal := c >= 4500 && c <= 4999
-	return c != CloseMessageSize && !terminal && !customTerminal
-}
-
 // Codes of error replies. Codes up to 399 are defined by Centrifuge. A higher code is the HTTP status of the
 // rejection, and its message begins with an error code from package problem.
 const (

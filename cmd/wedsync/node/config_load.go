@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/edge/input"
 )
 
@@ -95,7 +96,7 @@ func (c *Config) foldKeywords() {
 	}
 	fold(&c.Logging.Level, logLevels...)
 	fold(&c.Logging.Format, logFormats...)
-	fold(&c.ClickHouse.DSN, ClickHouseAuto, ClickHouseEmbedded, ClickHouseOff)
+	fold(&c.ClickHouse.DSN, recording.Auto, recording.Embedded, ClickHouseOff)
 	fold(&c.Tracing.Endpoint, tracingAuto, tracingOff)
 	for i := range c.Cluster.Roles {
 		fold(&c.Cluster.Roles[i], roleNames...)

@@ -25,12 +25,8 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// Special values of clickhouse.dsn.
-const (
-	ClickHouseAuto     = recording.Auto     // use the embedded engine if it is installed; otherwise records stay in the log
-	ClickHouseEmbedded = recording.Embedded // require the embedded engine
-	ClickHouseOff      = recording.Off      // records stay in the log
-)
+// ClickHouseOff is the value of clickhouse.dsn with which records stay in the log.
+const ClickHouseOff = recording.Off
 
 // The allowed values of logging.level, logging.format and cluster.roles.
 var (
@@ -65,7 +61,7 @@ func (c Config) Validate() []*ValueError {
 	if c.Log.AwaitRestore && c.Cluster.Enabled() && c.Log.URL != "" {
 		v.wrong("log.awaitRestore", true, "does not apply to an external log; run \"wedsync log restore\" before you start the nodes")
 	}
-	if c.Cluster.Enabled() && c.ClickHouse.DSN == ClickHouseEmbedded {
+	if c.Cluster.Enabled() && c.ClickHouse.DSN == recording.Embedded {
 		v.wrong("clickhouse.dsn", c.ClickHouse.DSN, "works only on a single node; a cluster needs a ClickHouse server that all nodes can reach")
 	}
 	if c.Data == "" {
@@ -260,7 +256,7 @@ func (c ClickHouseConfig) validate(v *validator) {
 	if c.AnalystDSN != "" {
 		v.clickHouseAddress("clickhouse.analystDsn", c.AnalystDSN, "")
 	}
-	if slices.Contains([]string{ClickHouseAuto, ClickHouseEmbedded, ClickHouseOff}, c.DSN) {
+	if slices.Contains([]string{recording.Auto, recording.Embedded, ClickHouseOff}, c.DSN) {
 		if c.Cluster != "" {
 			v.wrong("clickhouse.cluster", c.Cluster, "requires the address of a ClickHouse server in clickhouse.dsn")
 		}

@@ -3,6 +3,7 @@ package node_test
 import (
 	"testing"
 
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
@@ -13,8 +14,8 @@ func TestSpaceTrouble(t *testing.T) {
 	fills = append(fills, journal.Fill{Part: "events", Ratio: 0.95, MakesRoom: true})
 	const dead = "dead is 90 % full; when full, it refuses new entries; raise log.deadBytes"
 	for clickhouse, want := range map[string]string{
-		node.ClickHouseOff:  dead,
-		node.ClickHouseAuto: dead + ". records is 97 % full; when full, it removes its oldest entries; raise log.recordBytes",
+		node.ClickHouseOff: dead,
+		recording.Auto:     dead + ". records is 97 % full; when full, it removes its oldest entries; raise log.recordBytes",
 	} {
 		if got := node.SpaceTrouble(fills, clickhouse); got != want {
 			t.Errorf("clickhouse %s: %q, want %q", clickhouse, got, want)

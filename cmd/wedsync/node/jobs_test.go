@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -27,7 +28,7 @@ func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 	const plannerMail = "pia@planner.test"
 	faults := &jobFaults{atStart: true}
 	a := openStudio(t, withReminders, faults.install, func(c *node.Config) {
-		c.Log.Shards, c.ClickHouse.DSN, c.Planner.Email = 1, node.ClickHouseEmbedded, plannerMail
+		c.Log.Shards, c.ClickHouse.DSN, c.Planner.Email = 1, recording.Embedded, plannerMail
 		c.Preflight = node.PreflightConfig{At: "08:00", TimeZone: "UTC", Days: 36} // from day 4
 	})
 	night := &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "UTC"}

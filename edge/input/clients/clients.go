@@ -5,15 +5,9 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/edge/input"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
-)
-
-// Limits on a table.
-const (
-	MaxBytes    = table.MaxBytes    // file size
-	MaxUnpacked = table.MaxUnpacked // uncompressed size of an Excel file
-	MaxRows     = table.MaxRows
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // Options resolves ambiguities in a file.
@@ -39,9 +33,6 @@ type Column struct {
 	Field string // the profile field, or "" if the column is ignored
 }
 
-// IsExcel reports whether a file is an Excel workbook, in the old or the new format.
-func IsExcel(raw []byte) bool { return table.IsExcel(raw) }
-
 // Read parses a CSV or Excel table of clients. Its error lists up to 20 mistakes.
 func Read(raw []byte, o Options) (*Table, error) {
 	file, err := schema.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom})
@@ -66,7 +57,7 @@ var extension = regexp.MustCompile(`(?i)^(.*\d),? ?(?:x|ext\.?|extension) ?(\d+)
 
 // profile converts a row, and notes its mistakes in r.
 func profile(r *table.Record) event.Profile {
-	p := event.Profile{ClientID: r.ID(), Name: r.Name(), Email: r.First("email"), Phone: input.Phone(r.First("phone")), Venue: r.Text("venue")}
+	p := event.Profile{ClientID: r.ID(), Name: r.Name(), Email: r.First("email"), Phone: address.Tidy(r.First("phone")), Venue: r.Text("venue")}
 	notes := r.Notes()
 	if m := extension.FindStringSubmatch(p.Phone); m != nil { // a profile's phone number cannot have one
 		p.Phone, notes = m[1], append(notes, "Phone extension: "+m[2])

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/input/clients"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 var zoe = event.Profile{
@@ -108,8 +109,8 @@ func TestWrongTablesAreRefusedWithLineAndRemedy(t *testing.T) {
 		"id,name\n1,A\n2,the \"old\" mill\n":                            `line 3: unmatched "`,
 		"\xD0\xCF\x11\xE0":                                              "the workbook is in the old Excel format",
 		"PK\x03\x04":                                                    "the workbook cannot be read",
-		"id,name\n" + strings.Repeat("1\n", clients.MaxRows):            "there are more than 100000 rows",
-		strings.Repeat(" ", clients.MaxBytes+1):                         "the file is 32 MiB",
+		"id,name\n" + strings.Repeat("1\n", table.MaxRows):              "there are more than 100000 rows",
+		strings.Repeat(" ", table.MaxBytes+1):                           "the file is 32 MiB",
 	} {
 		if _, err := clients.Read([]byte(text), clients.Options{}); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%.60q is refused with\n%v, not\n%s", text, err, want)

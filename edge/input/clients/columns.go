@@ -1,6 +1,6 @@
 package clients
 
-import "github.com/wedsync/wedsync/edge/input/internal/table"
+import "github.com/wedsync/wedsync/edge/input/table"
 
 var schema = table.Schema{
 	Subject: "clients", Example: "Client ID, Name and E-mail",

@@ -9,11 +9,11 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 var schema = table.Schema{
-	Subject: "suppliers", Example: "Name, Category and E-mail", ID: "id", Name: "name", Several: []string{"company", "email", "mobile"},
+	Subject: "suppliers", Example: "Name, Category and E-mail", ID: "id", NoIDs: true, Name: "name", Several: []string{"company", "email", "mobile"},
 	Titles: map[string]string{
 		"id":       "supplierid vendorid | " + table.IDTitles,
 		"company":  table.CompanyTitles,
@@ -24,9 +24,6 @@ var schema = table.Schema{
 		"prefers":  "prefers",
 	},
 }
-
-// Options resolves ambiguities in a file.
-type Options = table.Options
 
 // Row is one supplier. An empty cell leaves its field empty.
 type Row struct {
@@ -52,27 +49,14 @@ type Column struct {
 	Field string // "" if the column is ignored
 }
 
-// Read parses a file of suppliers that have ids. Its error lists up to 20 mistakes.
-func Read(raw []byte, o Options) (rows []Row, err error) {
-	t, err := inspect(schema, raw, o)
-	if err != nil {
-		return nil, err
-	}
-	return t.Rows, schema.Verdict(t.Mistakes, len(t.Rows))
-}
-
-// Inspect is like Read, but the file may lack ids, and a mistake in a row is not an error. With an error, the table has only its layout.
-func Inspect(raw []byte, o Options) (*Table, error) {
+// Inspect parses a file of suppliers, which may lack ids. A mistake in a row is not an error. With an error, the table has
+// only its layout.
+func Inspect(raw []byte, o table.Options) (t *Table, err error) {
+	t = &Table{}
 	s := schema
-	s.NoIDs = true
 	if o.Review {
 		s.Refine = suggestEmail
 	}
-	return inspect(s, raw, o)
-}
-
-func inspect(s table.Schema, raw []byte, o Options) (t *Table, err error) {
-	t = &Table{}
 	s.Layout = &t.Layout
 	cards := table.IsVCard(raw) && len(raw) <= table.MaxBytes
 	if cards {
@@ -101,10 +85,8 @@ func inspect(s table.Schema, raw []byte, o Options) (t *Table, err error) {
 		row := identify(r, hasIDs)
 		identified := len(r.Errors) == 0
 		row.readDetails(r)
-		if err := row.readMobile(r); err != nil && s.NoIDs {
+		if err := row.readMobile(r); err != nil {
 			file.Note("line %d: the phone number is left out: %v", r.Line, err)
-		} else { // Read returns no notes
-			r.Check("mobile", err)
 		}
 		if len(r.Errors) == 0 {
 			t.Rows = append(t.Rows, row)

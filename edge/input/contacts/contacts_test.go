@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/edge/input/contacts"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 func cards(all ...string) string {
@@ -43,7 +44,7 @@ var lists = map[string]struct{ file, want string }{
 func TestInspect(t *testing.T) {
 	t.Parallel()
 	for name, c := range lists {
-		table, err := contacts.Inspect([]byte(c.file), contacts.Options{})
+		table, err := contacts.Inspect([]byte(c.file), table.Options{})
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = ""
@@ -62,11 +63,14 @@ func TestCompanyDoesNotChangeADerivedID(t *testing.T) {
 	t.Parallel()
 	ids := map[string]bool{}
 	for _, file := range []string{"Name,Role\nRosa,Florist", "Name,Company\nRosa,Fern", "Company,Role\nRosa,Florist"} {
-		rows, err := contacts.Read([]byte(file), contacts.Options{IDFrom: "name"})
+		list, err := contacts.Inspect([]byte(file), table.Options{IDFrom: "name"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		ids[rows[0].ID] = true
+		if len(list.Mistakes) > 0 {
+			t.Fatal(list.Mistakes)
+		}
+		ids[list.Rows[0].ID] = true
 	}
 	if len(ids) != 1 {
 		t.Errorf("the ids are %v", ids)
@@ -78,7 +82,7 @@ func FuzzInspect(f *testing.F) {
 		f.Add([]byte(c.file))
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
-		if table, err := contacts.Inspect(file, contacts.Options{}); err == nil && len(table.Rows)+len(table.Mistakes) == 0 {
+		if table, err := contacts.Inspect(file, table.Options{}); err == nil && len(table.Rows)+len(table.Mistakes) == 0 {
 			t.Error("there is neither a supplier nor a mistake")
 		}
 	})

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 
 	"github.com/wedsync/wedsync/edge/input"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // cardsAsCSV converts a vCard file to a table in which each card keeps its line, except a card in line 1. It adds damaged cards to t.Mistakes.

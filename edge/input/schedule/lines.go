@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding/timeofday"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 var (

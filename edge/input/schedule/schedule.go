@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding/timeofday"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // Limits on the input.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding/timeofday"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // In minutes.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // Some planners give each wedding a block: a heading with the couple, and below it a row for each person. Such a file has no titles

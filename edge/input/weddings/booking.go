@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // These functions interpret what a text says about the booking of a wedding or a supplier. Only stateOf and isRefusal are

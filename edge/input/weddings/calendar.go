@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/edge/input/internal/icalendar"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // calendarAsCSV converts an iCalendar file to a table in which each event keeps its line. It sets t.UIDs, and t.Doubts to what

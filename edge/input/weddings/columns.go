@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // column is a column with the evidence for its meaning.

@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // names holds the parts of the couple's cell.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // These checks look at the result instead of the file's words, so they hold for any layout and language.

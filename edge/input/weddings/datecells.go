@@ -3,7 +3,7 @@ package weddings
 import (
 	"strings"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // A date often shares its cell with the time, the venue, the couple or a remark. Such a column keeps the couple, or else the date. The

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // guessDate returns the likeliest field of a free column of dates, or "".

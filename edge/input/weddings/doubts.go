@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // doubtful is a reason to ask whether a wedding or a supplier is booked. The zero value means that there is none.

@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input/clients"
 	"github.com/wedsync/wedsync/edge/input/contacts"
 	"github.com/wedsync/wedsync/edge/input/schedule"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
@@ -134,7 +135,7 @@ func TestEmptyRowsDoNotCount(t *testing.T) {
 		text.ReadFrom(r)
 		files = append(files, part.Name, strings.Replace(text.String(), "</sheetData>", `<row r="1048576" ht="20" customHeight="1"><c r="A1048576" s="0"/></row></sheetData>`, 1))
 	}
-	for _, file := range []string{archiveOf(t, files...), lines + strings.Repeat(",\n", clients.MaxRows)} {
+	for _, file := range []string{archiveOf(t, files...), lines + strings.Repeat(",\n", table.MaxRows)} {
 		if table, err := weddings.Inspect([]byte(file), untidy); err != nil || describe(table) != "Ida & Bo 2027-05-08 []" {
 			t.Errorf("%.4q: got %v\n%s", file, err, describe(table))
 		}
@@ -169,7 +170,7 @@ func TestUnsupportedFormatsAreNamedByEveryReader(t *testing.T) {
 		file := []byte(c.file)
 		_, weddingsErr := weddings.Read(file, untidy)
 		_, clientsErr := clients.Read(file, clients.Options{})
-		_, contactsErr := contacts.Read(file, contacts.Options{})
+		_, contactsErr := contacts.Inspect(file, table.Options{})
 		_, scheduleErr := schedule.Read(file, schedule.Options{})
 		for _, err := range []error{weddingsErr, clientsErr, contactsErr, scheduleErr} {
 			if text := fmt.Sprint(err); !strings.Contains(text, c.format) || !strings.Contains(text, c.remedy) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding/timeofday"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // meaning returns the wedding's field that the column has, and its score. The field is "" for a column about people,

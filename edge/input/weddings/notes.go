@@ -3,7 +3,7 @@ package weddings
 import (
 	"fmt"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // note adds a note on the row. It is shown only if its wedding is imported.

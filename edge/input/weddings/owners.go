@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // likeness returns the share of a column's addresses that contain a name from one of the other columns.

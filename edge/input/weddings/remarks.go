@@ -6,7 +6,7 @@ import (
 	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // Text that is not imported can still say that a wedding or a supplier is off. If its words suggest that, it is a question.

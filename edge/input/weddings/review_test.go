@@ -10,10 +10,11 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
-func fieldsOf(l weddings.Layout) string {
+func fieldsOf(l table.FileLayout) string {
 	var all []string
 	for _, c := range l.Columns {
 		all = append(all, c.Key+"="+c.Field)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // record converts one row.

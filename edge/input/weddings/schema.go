@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding/fact"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // The fields that a table can have besides the facts and the parts of a name.

@@ -3,7 +3,7 @@ package weddings
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // sheetsTried limits the sheets that are read to find the one with weddings, because each try opens the workbook.

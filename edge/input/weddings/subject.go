@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // checkSubject returns an error that says where to import a table that is clearly not one of weddings.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // Supplier is someone who works on a row's wedding.

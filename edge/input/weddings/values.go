@@ -7,7 +7,7 @@ import (
 	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // kind is what a cell holds, or most cells of a column.

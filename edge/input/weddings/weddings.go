@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // Options resolves ambiguities in a file.
@@ -41,12 +40,9 @@ type Options struct {
 	Done <-chan struct{}
 }
 
-// MaxBytes is the size of the largest file.
-const MaxBytes = table.MaxBytes
-
-// Table is the result of [Read].
+// Table is the result of [Inspect].
 type Table struct {
-	Layout  Layout
+	Layout  table.FileLayout
 	Columns []Column
 	Rows    []Row
 	Notes   []string // how the file was interpreted, for a person to check
@@ -62,9 +58,6 @@ type Table struct {
 	Forgiven  []error // the mistakes that [Options.Lenient] has left out
 	Export    bool    // the file has the titles of an export
 }
-
-// Layout lists the sheets and the columns of a file.
-type Layout = table.FileLayout
 
 // Skipped is a wedding that is left out.
 type Skipped struct {
@@ -109,24 +102,8 @@ type Facts struct {
 	Status     string `json:"status,omitempty"`
 }
 
-// Read parses a file of weddings. Its error lists up to 20 mistakes, or else the open questions.
-func Read(raw []byte, o Options) (*Table, error) {
-	t, err := Inspect(raw, o)
-	if err != nil {
-		return nil, err
-	}
-	for _, q := range t.Questions {
-		if q.Answer == "" {
-			err = errors.Join(err, fmt.Errorf("the question %s is open: %s", q.ID, q.Text))
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	return t, nil
-}
-
-// Inspect is like Read, but with an error it still returns what it has understood. An open question is not an error.
+// Inspect parses a file of weddings. Its error lists up to 20 mistakes, and comes with what it has understood. An open
+// question is not an error.
 func Inspect(raw []byte, o Options) (*Table, error) {
 	if o.Review {
 		return inspect(raw, o, answerYes)
@@ -137,7 +114,7 @@ func Inspect(raw []byte, o Options) (*Table, error) {
 // inspect reads a file once. guesses is the answer to the guessesQuestion.
 func inspect(raw []byte, o Options, guesses string) (t *Table, err error) {
 	t = &Table{Suppliers: map[int][]Supplier{}, CoupleEmails: map[int][]string{}, Settled: map[string]string{}}
-	calendar := table.IsCalendar(raw) && len(raw) <= MaxBytes
+	calendar := table.IsCalendar(raw) && len(raw) <= table.MaxBytes
 	_, err = readZone(o.TimeZone)
 	if err == nil && calendar {
 		raw, err = t.calendarAsCSV(raw, o)

@@ -9,7 +9,7 @@ import (
 	"time"
 	_ "time/tzdata" // the same time zones on every machine
 
-	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // readZone returns nil if name is empty.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
@@ -33,7 +34,7 @@ func (c clickHouse) readingDSN() string { return cmp.Or(c.analyst, c.writer) }
 // set and a node runs that engine.
 func withClickHouse(ctx context.Context, cfg node.Config, share bool, do func(clickHouse) error) (err error) {
 	ch := cfg.ClickHouse
-	external := ch.DSN != node.ClickHouseAuto && ch.DSN != node.ClickHouseEmbedded && ch.DSN != node.ClickHouseOff
+	external := ch.DSN != recording.Auto && ch.DSN != recording.Embedded && ch.DSN != node.ClickHouseOff
 	switch {
 	case external, share && ch.AnalystDSN != "":
 		return do(clickHouse{writer: ch.DSN, analyst: ch.AnalystDSN, cluster: ch.Cluster})

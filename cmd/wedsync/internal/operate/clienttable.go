@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/input/clients"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // tableFlags resolve ambiguities in a CSV or Excel table of clients.
@@ -25,7 +26,7 @@ type tableFlags struct {
 
 // isTable reports whether raw is CSV or Excel rather than JSON.
 func isTable(raw []byte) bool {
-	if clients.IsExcel(raw) {
+	if table.IsExcel(raw) {
 		return true
 	}
 	text, err := input.Text(raw)

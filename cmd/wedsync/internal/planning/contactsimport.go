@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/importer"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 type contactsImportCmd struct {
@@ -93,7 +93,7 @@ func reviewContacts(ctx context.Context, node *cli.Client, w cli.World, p cli.Pr
 	in := *request
 	in.Review, in.SkipMistakes, in.DryRun = true, true, true
 	choices := fileChoices{&in.Sheet, &in.Columns, &in.Skip}
-	err := choices.confirmLayout(p, w.Stdin, "id, company, name, role, email, mobile, language and prefers", func() (*weddings.Layout, []string, error) {
+	err := choices.confirmLayout(p, w.Stdin, "id, company, name, role, email, mobile, language and prefers", func() (*table.FileLayout, []string, error) {
 		report, err := sendContacts(ctx, node, in)
 		if err != nil {
 			return nil, nil, err

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/edge/importer"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // fileChoices points to the parts of a request that a person corrects in a terminal.
@@ -29,8 +29,8 @@ var errImportStopped = errors.New("nothing was changed")
 
 // confirmLayout shows a file's sheets and columns, and takes corrections until the person accepts them. check repeats the dry run,
 // and returns its layout and its mistakes.
-func (c fileChoices) confirmLayout(p cli.Printer, stdin io.Reader, fields string, check func() (*weddings.Layout, []string, error)) error {
-	var layout *weddings.Layout
+func (c fileChoices) confirmLayout(p cli.Printer, stdin io.Reader, fields string, check func() (*table.FileLayout, []string, error)) error {
+	var layout *table.FileLayout
 	accepted := maps.Clone(*c.columns)
 	for {
 		next, mistakes, err := check()
@@ -66,7 +66,7 @@ func (c fileChoices) confirmLayout(p cli.Printer, stdin io.Reader, fields string
 }
 
 // correct applies a sheet's number, or corrections such as "A=couple E=". It reports whether it has understood the line.
-func (c fileChoices) correct(layout *weddings.Layout, line string) bool {
+func (c fileChoices) correct(layout *table.FileLayout, line string) bool {
 	if n, _ := strconv.Atoi(line); n >= 1 && n <= len(layout.Sheets) {
 		*c.sheet = layout.Sheets[n-1].Name
 		*c.columns, *c.skip = nil, nil
@@ -89,7 +89,7 @@ func (c fileChoices) correct(layout *weddings.Layout, line string) bool {
 	return true
 }
 
-func showLayout(p cli.Printer, layout *weddings.Layout) error {
+func showLayout(p cli.Printer, layout *table.FileLayout) error {
 	for i, s := range layout.Sheets {
 		p.Say("%s %d  %s (%s): %s", tick(s.Name == layout.Sheet), i+1, cli.Plain(s.Name), countOf(s.Rows, "row", "rows"), cli.Plain(s.Sample))
 	}
@@ -126,7 +126,7 @@ func tickRows(p cli.Printer, stdin io.Reader, toggle func(word string) bool) (ag
 }
 
 // toggle leaves a line out, or takes it in again. It reports whether the file has that line.
-func (c fileChoices) toggle(layout *weddings.Layout, word string) bool {
+func (c fileChoices) toggle(layout *table.FileLayout, word string) bool {
 	line, _ := strconv.Atoi(word)
 	if at := slices.Index(*c.skip, line); at >= 0 {
 		*c.skip = slices.Delete(*c.skip, at, at+1)
@@ -141,7 +141,7 @@ func (r importRun) dialogue(ctx context.Context, in importer.Import) error {
 	const fields = "id, couple, coupleEmail, date, start, end, place, room, guestCount, status, advice, supplier, supplierRole and supplierEmail"
 	in.Step = "store"
 	choices := fileChoices{&in.Sheet, &in.Columns, &in.Skip}
-	err := choices.confirmLayout(r.p, r.w.Stdin, fields, func() (*weddings.Layout, []string, error) {
+	err := choices.confirmLayout(r.p, r.w.Stdin, fields, func() (*table.FileLayout, []string, error) {
 		report, err := sendImport(ctx, r.node, r.p, in)
 		if err != nil {
 			return nil, nil, err

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/importer"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 type weddingsImportCmd struct {
@@ -85,8 +85,8 @@ func readImportFile(name string, stdin io.Reader) ([]byte, error) {
 		return nil, err
 	case len(raw) == 0:
 		return nil, cli.Usagef("the file is empty; save or export it again")
-	case len(raw) > weddings.MaxBytes:
-		return nil, cli.Usagef("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, weddings.MaxBytes>>20)
+	case len(raw) > table.MaxBytes:
+		return nil, cli.Usagef("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, table.MaxBytes>>20)
 	}
 	return raw, nil
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	api "github.com/wedsync/wedsync/edge/client"
@@ -121,7 +122,7 @@ const withoutEngine = "ClickHouse was not found, so the demo uses the node's in-
 
 // startWithEngine starts a node with the embedded ClickHouse. If that is not installed, it starts one without, and the store is nil.
 func (c DemoCmd) startWithEngine(ctx context.Context, w cli.World, dir string) (n *node.Node, store demo.ClickHouse, err error) {
-	n, err = c.startNode(ctx, w, dir, node.ClickHouseEmbedded)
+	n, err = c.startNode(ctx, w, dir, recording.Embedded)
 	if errors.Is(err, embedded.ErrNotAvailable) {
 		fmt.Fprintln(w.Stderr, "wedsync:", withoutEngine)
 		n, err = c.startNode(ctx, w, dir, node.ClickHouseOff)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // importForm is what the planner has chosen in the preview of a file. The browser sends it again with each correction.
@@ -64,7 +64,7 @@ func readImportForm(v *site.Visit) (importForm, error) {
 }
 
 // awaitsEncoding reports whether the planner must choose an encoding before the file can be read.
-func (f importForm) awaitsEncoding(l *weddings.Layout) bool {
+func (f importForm) awaitsEncoding(l *table.FileLayout) bool {
 	return len(l.Encodings) > 0 && f.encoding == ""
 }
 
@@ -83,7 +83,7 @@ func withSuggestion(choices []site.Pair, current string, chosen bool, otherwise 
 	return understood, all
 }
 
-func importLabel(l *weddings.Layout) string {
+func importLabel(l *table.FileLayout) string {
 	if l.Confirmed {
 		return "Import"
 	}

@@ -18,11 +18,11 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // keptChoices repeats the planner's choices. It comes last, so that a visible input of the same name wins.
-func keptChoices(l *weddings.Layout, f importForm) templ.Component {
+func keptChoices(l *table.FileLayout, f importForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -187,7 +187,7 @@ func keptChoices(l *weddings.Layout, f importForm) templ.Component {
 }
 
 // encodingChoice shows some of a file's words in each encoding that it may have.
-func encodingChoice(l *weddings.Layout, f importForm) templ.Component {
+func encodingChoice(l *table.FileLayout, f importForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -286,7 +286,7 @@ func encodingChoice(l *weddings.Layout, f importForm) templ.Component {
 	})
 }
 
-func fileLayout(l *weddings.Layout, f importForm, fields []site.Pair) templ.Component {
+func fileLayout(l *table.FileLayout, f importForm, fields []site.Pair) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -615,7 +615,7 @@ func rowTick(line int, name string, checked bool) templ.Component {
 	})
 }
 
-func rowSource(l *weddings.Layout, line int) templ.Component {
+func rowSource(l *table.FileLayout, line int) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

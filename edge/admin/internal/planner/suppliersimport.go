@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/importer"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -43,7 +43,7 @@ func (*Handler) importSuppliers(v *site.Visit) (templ.Component, error) {
 
 // uploadedFile parses a form, and returns the contents of its field "file".
 func uploadedFile(v *site.Visit) ([]byte, error) {
-	if err := v.ParseMultipartForm(weddings.MaxBytes + site.MaxForm); err != nil { // it stays in memory
+	if err := v.ParseMultipartForm(table.MaxBytes + site.MaxForm); err != nil { // it stays in memory
 		return nil, site.FormProblem(err)
 	}
 	file, _, err := v.FormFile("file")

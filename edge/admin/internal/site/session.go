@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -40,7 +40,7 @@ func (srv *Server) protect(h http.HandlerFunc) http.Handler {
 		header.Set("Permissions-Policy", "camera=(), geolocation=(), microphone=()")
 		limit := int64(MaxForm)
 		if r.URL.Path == ImportPath || r.URL.Path == ImportSuppliersPath { // nothing reads its body before the session is checked
-			limit += weddings.MaxBytes
+			limit += table.MaxBytes
 		} else if isDraftPath(r.URL.Path) { // nor this one
 			limit = api.MaxDraftBytes
 		}
