@@ -75,9 +75,9 @@ type Config struct {
 
 // Keyring stores and authenticates API keys. It is safe for concurrent use.
 type Keyring struct {
-	mirror[*cachedKey] // by id
-	cfg                Config
-	droppedUses        prometheus.Counter
+	replica[*cachedKey] // by id
+	cfg                 Config
+	droppedUses         prometheus.Counter
 }
 
 // Open loads the keys and watches for changes until Close. ctx limits only the initial load.
@@ -92,7 +92,7 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 		cfg.Now = time.Now
 	}
 	r := &Keyring{cfg: cfg}
-	r.mirror = mirror[*cachedKey]{bucket: cfg.Bucket, prefix: recordPrefix, decode: r.read, absorb: applyUse}
+	r.replica = replica[*cachedKey]{bucket: cfg.Bucket, prefix: recordPrefix, decode: r.read, absorb: applyUse}
 	r.droppedUses = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_api_key_uses_unnoted_total", Help: "API key uses that were not recorded because the log was slow or unavailable. The key's last-used time may be out of date.",
 	})

@@ -180,8 +180,8 @@ type Attempt struct {
 	Email   string
 	Browser string // a random secret in a cookie; other browsers can neither use the code nor spend its tries
 	Subject string // the issuer and subject that an OpenID provider has authenticated, if any
-	// UseHeldSubject makes the subject of [People.HoldSubject] the default.
-	UseHeldSubject bool
+	// UseSavedSubject makes the subject of [People.SaveSubject] the default.
+	UseSavedSubject bool
 }
 
 // sentCode is a code of the last hour. An address's codes are stored together, under its hash.
@@ -234,7 +234,7 @@ func (p *People) changeCodes(ctx context.Context, email string, edit func(all []
 
 // NewCode stores a code for an attempt, and returns it with the address to send it to. That is "" if nobody has the
 // address, which is otherwise treated the same. NewCode fails with an [*event.FieldError] or [ErrTooManyCodes], and
-// with [ErrExpired] if it needs a held subject and there is none.
+// with [ErrExpired] if it needs a saved subject and there is none.
 func (p *People) NewCode(ctx context.Context, a Attempt) (code, to string, err error) {
 	email, err := readEmail(a.Email)
 	if err != nil {

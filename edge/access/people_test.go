@@ -88,7 +88,7 @@ func TestCodeWorksOnceInItsBrowser(t *testing.T) {
 	one.refuses(t, "after it has expired", own, late)
 }
 
-func TestCodeLimitsHoldAcrossNodes(t *testing.T) {
+func TestCodeLimitsApplyAcrossNodes(t *testing.T) {
 	t.Parallel()
 	one, two := twoPeopleNodes(t)
 	one.invite(t, access.Everybody("x"), katrin, access.RoleViewer, nil)

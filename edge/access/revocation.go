@@ -31,8 +31,8 @@ type RevocationConfig struct {
 // Revocations tracks, for each user, the time before which client tokens are no longer valid. It is safe for
 // concurrent use.
 type Revocations struct {
-	mirror[time.Time] // by the user's hash
-	cfg               RevocationConfig
+	replica[time.Time] // by the user's hash
+	cfg                RevocationConfig
 }
 
 // revocation is the record stored in the bucket.
@@ -50,7 +50,7 @@ func OpenRevocations(ctx context.Context, cfg RevocationConfig) (*Revocations, e
 		cfg.Now = time.Now
 	}
 	r := &Revocations{cfg: cfg}
-	r.mirror = mirror[time.Time]{bucket: cfg.Bucket, prefix: revokedPrefix, decode: r.read}
+	r.replica = replica[time.Time]{bucket: cfg.Bucket, prefix: revokedPrefix, decode: r.read}
 	if err := r.open(ctx, cfg.Nodes, "revocations", cfg.Jobs, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load revoked tokens: %w", err)
 	}

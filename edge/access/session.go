@@ -43,8 +43,8 @@ type SessionConfig struct {
 
 // Sessions tracks the signed-in sessions of all nodes. It is safe for concurrent use.
 type Sessions struct {
-	mirror[session] // by token hash
-	cfg             SessionConfig
+	replica[session] // by token hash
+	cfg              SessionConfig
 }
 
 // session is the record stored in the bucket. The API key cannot be derived from it.
@@ -82,7 +82,7 @@ func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	s := &Sessions{cfg: cfg, mirror: mirror[session]{
+	s := &Sessions{cfg: cfg, replica: replica[session]{
 		bucket: cfg.Bucket, prefix: sessionPrefix, decode: readSession,
 		expired: func(_ string, one session) bool { return !cfg.Now().Before(one.Ends) },
 	}}

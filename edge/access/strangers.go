@@ -30,7 +30,7 @@ type Strangers struct {
 	refused prometheus.Counter
 
 	mu   sync.Mutex
-	held int
+	used int
 	each map[netip.Addr]int
 }
 
@@ -45,7 +45,7 @@ func NewStrangers(source func(*http.Request) netip.Addr, reg prometheus.Register
 	}, func() float64 {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		return float64(s.held)
+		return float64(s.used)
 	}))
 }
 
@@ -64,7 +64,7 @@ type Stranger struct {
 	// Guarded by all.mu.
 	r     *http.Request // nil once from is set
 	from  netip.Addr
-	held  int
+	used  int
 	known bool
 }
 
@@ -97,12 +97,12 @@ func (st *Stranger) Take(n int) error {
 	if st.r != nil {
 		st.from, st.r = s.source(st.r), nil
 	}
-	if s.held+n > maxStrange || s.each[st.from]+n > maxStrangeEach {
+	if s.used+n > maxStrange || s.each[st.from]+n > maxStrangeEach {
 		s.refused.Inc()
 		return problem.New(problem.StrangersLimited, "the node is receiving too much unauthenticated traffic; try again").After(time.Second)
 	}
 	if n > 0 {
-		st.held, s.held, s.each[st.from] = st.held+n, s.held+n, s.each[st.from]+n
+		st.used, s.used, s.each[st.from] = st.used+n, s.used+n, s.each[st.from]+n
 	}
 	return nil
 }
@@ -116,14 +116,14 @@ func (st *Stranger) Known() {
 	s := st.all
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if st.known = true; st.held == 0 {
+	if st.known = true; st.used == 0 {
 		return
 	}
-	s.held -= st.held
-	if s.each[st.from] -= st.held; s.each[st.from] == 0 {
+	s.used -= st.used
+	if s.each[st.from] -= st.used; s.each[st.from] == 0 {
 		delete(s.each, st.from)
 	}
-	st.held = 0
+	st.used = 0
 }
 
 // Source returns a function that finds a request's client address. The function follows X-Forwarded-For from

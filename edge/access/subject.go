@@ -27,18 +27,18 @@ func (p *People) Unconfirmed(all []Entrance) string {
 	return ""
 }
 
-// heldSubject is a subject that a provider has authenticated in a browser.
-type heldSubject struct {
+// savedSubject is a subject that a provider has authenticated in a browser.
+type savedSubject struct {
 	Subject string    `json:"subject"` // hashed
 	At      time.Time `json:"at"`
 }
 
-func heldSubjectKey(browser string) string { return "sign-in-subject." + hashOf(browser) }
+func savedSubjectKey(browser string) string { return "sign-in-subject." + hashOf(browser) }
 
-// HoldSubject remembers an attempt's subject for CodeAge, so that its browser can name the invited address afterward.
-func (p *People) HoldSubject(ctx context.Context, a Attempt) error {
-	data, _ := json.Marshal(heldSubject{hashOf(a.Subject), p.Sessions.cfg.Now().UTC()}) // cannot fail
-	_, err := p.Codes.Put(ctx, heldSubjectKey(a.Browser), data)
+// SaveSubject remembers an attempt's subject for CodeAge, so that its browser can name the invited address afterward.
+func (p *People) SaveSubject(ctx context.Context, a Attempt) error {
+	data, _ := json.Marshal(savedSubject{hashOf(a.Subject), p.Sessions.cfg.Now().UTC()}) // cannot fail
+	_, err := p.Codes.Put(ctx, savedSubjectKey(a.Browser), data)
 	return err
 }
 
@@ -47,16 +47,16 @@ func (p *People) subjectOf(ctx context.Context, a Attempt) (string, error) {
 	if a.Subject != "" {
 		return hashOf(a.Subject), nil
 	}
-	if !a.UseHeldSubject {
+	if !a.UseSavedSubject {
 		return "", nil
 	}
-	value, err := p.Codes.Get(ctx, heldSubjectKey(a.Browser))
+	value, err := p.Codes.Get(ctx, savedSubjectKey(a.Browser))
 	if err != nil && !errors.Is(err, journal.ErrNotFound) {
 		return "", err
 	}
-	var held heldSubject
-	if json.Unmarshal(value.Data, &held) != nil || p.Sessions.cfg.Now().Sub(held.At) >= CodeAge {
+	var saved savedSubject
+	if json.Unmarshal(value.Data, &saved) != nil || p.Sessions.cfg.Now().Sub(saved.At) >= CodeAge {
 		return "", ErrExpired
 	}
-	return held.Subject, nil
+	return saved.Subject, nil
 }

@@ -173,9 +173,9 @@ func predecessor(e journal.Entry) uint64 { return max(e.Prev, e.Since) }
 // release fans out the buffered entries, up to the next gap.
 func (f *feed) release() {
 	defer f.fanOut()
-	held := f.buffer
+	buffered := f.buffer
 	f.buffering, f.buffer, f.size = false, nil, 0
-	for _, e := range held {
+	for _, e := range buffered {
 		f.follow(e)
 	}
 }

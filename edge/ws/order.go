@@ -20,8 +20,8 @@ const (
 // delayed.
 type commandOrder struct {
 	limit    int       // of size; above it, missing messages are skipped
-	held     []message // ordered by first
-	size     int       // bytes in held
+	early    []message // ordered by first
+	size     int       // bytes in early
 	expected uint32    // the ID of the next command; 0 before the first message
 	overdue  bool      // the missing message is to be skipped
 
@@ -42,33 +42,33 @@ func (o *commandOrder) add(w wire, data []byte) {
 		m.first, m.last = cmp.Or(m.first, cmd.Id), cmp.Or(cmd.Id, m.last)
 		return true
 	})
-	at := len(o.held)
-	for at > 0 && o.held[at-1].first > m.first {
+	at := len(o.early)
+	for at > 0 && o.early[at-1].first > m.first {
 		at--
 	}
-	o.held = slices.Insert(o.held, at, m)
+	o.early = slices.Insert(o.early, at, m)
 	o.size += len(data)
 }
 
 // next removes and returns the message to run now, if there is one.
 func (o *commandOrder) next() (data []byte, ok bool) {
-	if len(o.held) == 0 {
+	if len(o.early) == 0 {
 		return nil, false
 	}
-	m := o.held[0]
+	m := o.early[0]
 	if o.expected != 0 && m.first > o.expected && m.first-o.expected <= reorderWindow {
-		if !o.overdue && o.size <= o.limit && len(o.held) <= reorderWindow {
+		if !o.overdue && o.size <= o.limit && len(o.early) <= reorderWindow {
 			return nil, false
 		}
 		o.skipped = cmp.Or(o.skipped, o.expected)
 	}
-	o.held, o.size, o.overdue = slices.Delete(o.held, 0, 1), o.size-len(m.data), false
+	o.early, o.size, o.overdue = slices.Delete(o.early, 0, 1), o.size-len(m.data), false
 	o.expected = max(o.expected, m.last+1)
 	return m.data, true
 }
 
-// waiting reports whether messages are held after next has returned false.
-func (o *commandOrder) waiting() bool { return len(o.held) > 0 }
+// waiting reports whether early messages remain after next has returned false.
+func (o *commandOrder) waiting() bool { return len(o.early) > 0 }
 
 // checkOrder rejects a publish command that arrives after it was skipped, if a later one has already run. Storing its
 // event would replace newer values with older ones.

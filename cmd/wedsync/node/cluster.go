@@ -199,7 +199,7 @@ func (n *Node) drain() {
 // handOver drains the node and waits until it owns no shards.
 func (n *Node) handOver(ctx context.Context) error {
 	n.drain()
-	for held, _ := n.System.Ready(); held > 0; held, _ = n.System.Ready() {
+	for owned, _ := n.System.Ready(); owned > 0; owned, _ = n.System.Ready() {
 		if !backoff.Sleep(ctx, 50*time.Millisecond) {
 			return ctx.Err()
 		}

@@ -119,8 +119,8 @@ func (n *Node) checks() []edge.Check {
 	checks := []edge.Check{
 		{Name: "log", Vital: true, State: n.logTrouble},
 		{Name: "shards", Vital: true, State: func(context.Context) string {
-			if held, wanted := n.System.Ready(); held != wanted {
-				return fmt.Sprintf("it owns %d of %d shards", held, wanted)
+			if owned, wanted := n.System.Ready(); owned != wanted {
+				return fmt.Sprintf("it owns %d of %d shards", owned, wanted)
 			}
 			return ""
 		}},

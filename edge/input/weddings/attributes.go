@@ -24,8 +24,8 @@ func (c *column) isAboutSupplier() bool { return c.words.has(supplierWords) || t
 // isAside reports whether the title names something that an import has no use for.
 func (c *column) isAside() bool { return c.words.has(asideWords, bystanderWords) }
 
-// holds returns the field that the column has if it is a supplier's, or "".
-func (c *column) holds() string {
+// supplierField returns the field that the column has if it is a supplier's, or "".
+func (c *column) supplierField() string {
 	w := c.words
 	switch {
 	case c.Chosen && strings.HasPrefix(c.Field, supplierName):
@@ -34,7 +34,7 @@ func (c *column) holds() string {
 		return ""
 	case c.kind == emails, w.has(emailWords) && c.isTextOrEmpty():
 		return supplierEmail
-	case c.holdsPhones():
+	case c.hasPhones():
 		return supplierPhone
 	case w.has(asideWords):
 		return ""
@@ -50,8 +50,8 @@ func (c *column) holds() string {
 	return ""
 }
 
-// holdsPhones reports whether a column has phone numbers. Its values are not enough, because a reference number looks the same.
-func (c *column) holdsPhones() bool {
+// hasPhones reports whether a column has phone numbers. Its values are not enough, because a reference number looks the same.
+func (c *column) hasPhones() bool {
 	w := c.words
 	if w.has(phoneWords) && c.kind != flags {
 		return true
@@ -77,7 +77,7 @@ func (c *column) namesSupplier() bool {
 	t := tradeOf(c.words)
 	withAddress := c.kind == emails && !w.has(emailWords, contactWords) // Rosa <rosa@example.com>
 	switch {
-	case !withAddress && (!c.isTextOrEmpty() || c.holds() != ""):
+	case !withAddress && (!c.isTextOrEmpty() || c.supplierField() != ""):
 		return false
 	case w.has(asideWords, noteWords, addressWords, timeWords, arrivalWords, townWords, typeWords, wishWords):
 		return false

@@ -8,7 +8,7 @@ import (
 )
 
 // Some planners give each wedding a block: a heading with the couple, and below it a row for each person. Such a file has no titles
-// that hold for all rows, so its cells are sorted into columns by what they contain.
+// that apply to all rows, so its cells are sorted into columns by what they contain.
 
 // line is a row of a file of blocks.
 type line struct {

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input/table"
 )
 
-// These checks look at the result instead of the file's words, so they hold for any layout and language.
+// These checks look at the result instead of the file's words, so they apply to any layout and language.
 
 // reviewSuppliers asks about the suppliers whom the rest of their wedding makes doubtful.
 func (r *reader) reviewSuppliers(w *wedding) {

@@ -20,7 +20,9 @@ func (l *layout) mayListOtherThings() bool {
 	oneDay := slices.ContainsFunc(l.with("date"), func(c *column) bool {
 		return len(c.cells) > 1 && c.share(func(text string) bool { return text == c.cells[0].Words() }) == 1
 	})
-	hasRoles := slices.ContainsFunc(l.columns, func(c *column) bool { return c.Field == "" && c.holds() == supplierRole && c.share(isRole) > 0.5 })
+	hasRoles := slices.ContainsFunc(l.columns, func(c *column) bool {
+		return c.Field == "" && c.supplierField() == supplierRole && c.share(isRole) > 0.5
+	})
 	if oneDay || hasRoles {
 		return true
 	}

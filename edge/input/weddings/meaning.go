@@ -46,9 +46,9 @@ func (c *column) meaning() (field string, score int) {
 func (c *column) bearsOut(field string) bool {
 	switch field {
 	case "date":
-		return c.mayHoldDates()
+		return c.mayHaveDates()
 	case "start":
-		return c.mayHoldStarts()
+		return c.mayHaveStarts()
 	case "timeZone":
 		return c.kind != texts || table.Plain(c.Title) != "zone" // it may be a part of the venue
 	case "id", "end", "guestCount", "capacity":
@@ -60,7 +60,7 @@ func (c *column) bearsOut(field string) bool {
 	case c.kind == emails && field == "place": // its name may be followed by its address
 		return c.share(func(text string) bool { return readVenue(text).name != "" }) > 0.5
 	case c.kind == emails:
-		return isName(field) && c.canHoldNames()
+		return isName(field) && c.canHaveNames()
 	}
 	if c.kind == numbers {
 		return field != "place"
@@ -68,8 +68,8 @@ func (c *column) bearsOut(field string) bool {
 	return c.isTextOrEmpty() || field == "room"
 }
 
-// mayHoldDates reports whether the values allow a column to be the wedding's date.
-func (c *column) mayHoldDates() bool {
+// mayHaveDates reports whether the values allow a column to be the wedding's date.
+func (c *column) mayHaveDates() bool {
 	if c.kind == clocks || c.kind == flags || c.hasClocksInText() {
 		return false
 	}
@@ -79,8 +79,8 @@ func (c *column) mayHoldDates() bool {
 	return true
 }
 
-// mayHoldStarts reports whether the values allow a column to be the start. "Ceremony" may title a venue or a rite instead.
-func (c *column) mayHoldStarts() bool {
+// mayHaveStarts reports whether the values allow a column to be the start. "Ceremony" may title a venue or a rite instead.
+func (c *column) mayHaveStarts() bool {
 	switch {
 	case c.kind == flags:
 		return false

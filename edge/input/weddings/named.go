@@ -92,7 +92,7 @@ func (l *layout) namesFor(email *column) *column {
 		return nil
 	}
 	for _, c := range l.where((*column).isFree) {
-		if c == email || c.holds() != "" {
+		if c == email || c.supplierField() != "" {
 			continue
 		}
 		if c.isTextOrEmpty() && slices.Equal(c.subject(), subject) {

@@ -14,7 +14,7 @@ func isName(field string) bool {
 // findCouple assigns the columns of the couple's names that no known title has named.
 func (l *layout) findCouple() {
 	for _, c := range l.columns {
-		if !c.isFree() || !c.canHoldNames() || c.isAboutSupplier() {
+		if !c.isFree() || !c.canHaveNames() || c.isAboutSupplier() {
 			continue
 		}
 		if field := c.partOfName(); field != "" && !slices.ContainsFunc(l.with(field), l.isFilled) {
@@ -125,11 +125,11 @@ func (l *layout) projectColumn(needed bool) (best *column) {
 // mayHaveNames reports whether nothing rules out that a column has the couple's names.
 func (c *column) mayHaveNames() bool {
 	titledOtherwise := c.isAboutSupplier() || c.isAside() || c.words.has(noteWords, typeWords, venueWords, addressWords, staffWords)
-	return c.isFree() && c.canHoldNames() && !titledOtherwise
+	return c.isFree() && c.canHaveNames() && !titledOtherwise
 }
 
-// canHoldNames reports whether a column has text, or couples' names that are followed by their addresses.
-func (c *column) canHoldNames() bool {
+// canHaveNames reports whether a column has text, or couples' names that are followed by their addresses.
+func (c *column) canHaveNames() bool {
 	if c.kind != emails {
 		return c.kind == texts
 	}

@@ -69,7 +69,9 @@ func (l *layout) findListedSuppliers() {
 
 // attachAll gives the parties the columns that can have one of their fields.
 func (l *layout) attachAll(field string) {
-	columns := l.where(func(c *column) bool { return c.holds() == field && c.Field != supplierName && l.owner(c) == nil })
+	columns := l.where(func(c *column) bool {
+		return c.supplierField() == field && c.Field != supplierName && l.owner(c) == nil
+	})
 	for _, c := range columns { // those that say whose they are come first
 		if !c.isBare() {
 			l.attachNamed(c, field)

@@ -13,7 +13,7 @@ func (l *layout) chooseAmongRivals() {
 			c.Field = ""
 		}
 	}
-	if l.has(newDate) && !l.has("date") { // the original date holds unless there is a new one
+	if l.has(newDate) && !l.has("date") { // the original date counts unless there is a new one
 		for _, c := range l.where(func(c *column) bool { return c.isFree() && c.kind == dates && c.words.has(oldWords) }) {
 			c.Field = "date"
 		}

@@ -54,7 +54,7 @@ func (l *layout) findPeopleInRows() {
 	p.subject = words{"person"}
 	p.role = ""
 	p.attach(roles[0], supplierRole)
-	kinds := l.where(func(c *column) bool { return c.holds() == supplierRole && c.coupleRoles() > 0 })
+	kinds := l.where(func(c *column) bool { return c.supplierField() == supplierRole && c.coupleRoles() > 0 })
 	if len(kinds) > 0 {
 		p.kinds = kinds[0]
 		kinds[0].Field = supplierRole
@@ -84,7 +84,7 @@ func (l *layout) listsTradesByID(c *column) bool {
 	return c.isFreeText() && c.share(isTrade) >= 0.75 && l.variesWithinIDs(c)
 }
 
-func (c *column) hasRoles() bool { return c.holds() == supplierRole && c.share(isRole) > 0 }
+func (c *column) hasRoles() bool { return c.supplierField() == supplierRole && c.share(isRole) > 0 }
 
 // namesRowsPerson reports whether a column may name the person whom each row is about.
 func (l *layout) namesRowsPerson(c *column) bool {
@@ -112,7 +112,7 @@ func (c *column) hasEntries() bool {
 
 // hasUnclaimedNames reports whether a free column has mostly names, no usual value, and no other use for a supplier.
 func (c *column) hasUnclaimedNames() bool {
-	if !c.mayHaveNames() || c.holds() != "" {
+	if !c.mayHaveNames() || c.supplierField() != "" {
 		return false
 	}
 	return c.share(isProperName) >= 0.75 && c.usual == ""

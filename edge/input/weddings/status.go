@@ -158,7 +158,7 @@ func (r *reader) headingDoubt() doubtful {
 var seasonWords = vocabularyOf(`spring summer autumn fall winter fruhling fruhjahr sommer herbst printemps ete automne hiver primavera verano otono
 	invierno estate autunno inverno lente voorjaar zomer herfst najaar q quarter quartal trimestre temporada stagione seizoen`)
 
-// isPeriod reports whether a heading says no more than "June 2027" or "Summer weddings". It also holds for an empty one.
+// isPeriod reports whether a heading says no more than "June 2027" or "Summer weddings". It is also true for an empty one.
 func isPeriod(heading string) bool {
 	return !slices.ContainsFunc(wordsOf(heading).without(seasonWords, yearWords, weddingWords, eventWords), func(word string) bool {
 		return isWord(word) && !table.IsMonth(word)

@@ -60,7 +60,7 @@ func (l *layout) choicesFor(c *column) []Choice {
 		return []Choice{{"start", "The time of the ceremony"}}
 	case c.kind == emails:
 		return append(l.ownersFor(c, supplierEmail), Choice{coupleEmail, "The couple’s email"}, Choice{"venue", "The venue’s email"}, Choice{supplierName, "The email of another booked supplier"})
-	case c.holdsPhones():
+	case c.hasPhones():
 		return l.ownersFor(c, supplierPhone)
 	case c.isFlag():
 		return append([]Choice{{bookedFlag, "Yes means that the wedding takes place"}, {cancelledFlag, "Yes means that the wedding is cancelled"}}, l.ownersFor(c, supplierStatus)...)
@@ -82,7 +82,7 @@ func (c *column) mayBeStatus() bool {
 	if c.words.has(stageWords) && !c.words.has(townWords) && !c.isProse() {
 		return true
 	}
-	return c.hasStatusPhrases() || c.holds() == supplierStatus || c.states() >= 0.25
+	return c.hasStatusPhrases() || c.supplierField() == supplierStatus || c.states() >= 0.25
 }
 
 // hasStatusPhrases reports whether most rows have a few words that are not a name, and one of those values is a known status.

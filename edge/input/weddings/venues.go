@@ -19,7 +19,7 @@ func (c *column) placeMeaning() (field string, score int) {
 		return "address", c.specificity()
 	case w.has(roomWords) && w.only(roomWords, venueWords, nameWords, eventWords, ceremonyWords, receptionWords):
 		return "room", c.specificity()
-	case where && c.mayHoldVenues():
+	case where && c.mayHaveVenues():
 		return "place", c.specificity()
 	case where:
 	case w.are(buildingWords):
@@ -49,8 +49,8 @@ func (c *column) asksWhere() bool {
 	return false
 }
 
-// mayHoldVenues reports whether a column about a place has its name. Unless the title is as plain as "Venue name", the values decide.
-func (c *column) mayHoldVenues() bool {
+// mayHaveVenues reports whether a column about a place has its name. Unless the title is as plain as "Venue name", the values decide.
+func (c *column) mayHaveVenues() bool {
 	if c.words.are(venueWords, nameWords) && len(c.words) <= 2 {
 		return true
 	}

@@ -53,7 +53,7 @@ type Table struct {
 	UIDs         map[int]string     // of a calendar's entries, likewise
 
 	Questions []Question
-	Settled   map[string]string // the answers that also hold for later files of the layout, by the ID of their question
+	Settled   map[string]string // the answers that also apply to later files of the layout, by the ID of their question
 	Skipped   []Skipped
 	Forgiven  []error // the mistakes that [Options.Lenient] has left out
 	Export    bool    // the file has the titles of an export

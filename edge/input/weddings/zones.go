@@ -71,7 +71,7 @@ func withoutZone(c table.Cell, home *time.Location) (table.Cell, *time.Location)
 	return table.Cell{Text: text, Raw: text}, zone
 }
 
-// cutZone returns a field's cell without the time zone that it names. That zone holds for all of the row's times.
+// cutZone returns a field's cell without the time zone that it names. That zone applies to all of the row's times.
 func (r *record) cutZone(field string) table.Cell {
 	c, named := withoutZone(r.Cell(field), r.zone)
 	r.namedZone = cmp.Or(named, r.namedZone)

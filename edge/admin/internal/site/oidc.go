@@ -104,8 +104,8 @@ func (srv *Server) holdSubject(r *http.Request, attempt *access.Attempt) error {
 	if err := srv.beginAttempt(r, attempt); err != nil {
 		return err
 	}
-	attempt.UseHeldSubject = true
-	return srv.Config.People.HoldSubject(r.Context(), *attempt)
+	attempt.UseSavedSubject = true
+	return srv.Config.People.SaveSubject(r.Context(), *attempt)
 }
 
 // authenticate redeems the provider's response, and restores the request's destination.

@@ -40,7 +40,7 @@ func (srv *Server) routeSignIn(handle func(string, http.HandlerFunc)) {
 			srv.send(w, r, http.StatusOK, document(srv, r, "Confirm your address", false, invitedForm(attemptOf(r).Email, r.FormValue("to"))))
 		})
 		handle("POST "+invitedPath, func(w http.ResponseWriter, r *http.Request) {
-			srv.sendCode(w, r, access.Attempt{Email: r.PostFormValue("email"), UseHeldSubject: true})
+			srv.sendCode(w, r, access.Attempt{Email: r.PostFormValue("email"), UseSavedSubject: true})
 		})
 	}
 }
@@ -52,12 +52,12 @@ func remember(w http.ResponseWriter, r *http.Request, name string, site http.Sam
 
 func attemptOf(r *http.Request) access.Attempt {
 	values, _ := url.ParseQuery(cookie(r, attemptCookie))
-	return access.Attempt{Browser: values.Get("browser"), Email: values.Get("email"), UseHeldSubject: values.Has("oidc")}
+	return access.Attempt{Browser: values.Get("browser"), Email: values.Get("email"), UseSavedSubject: values.Has("oidc")}
 }
 
 func rememberAttempt(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
 	values := url.Values{"browser": {attempt.Browser}, "email": {attempt.Email}}
-	if attempt.UseHeldSubject {
+	if attempt.UseSavedSubject {
 		values.Set("oidc", "1")
 	}
 	remember(w, r, attemptCookie, http.SameSiteStrictMode, values)

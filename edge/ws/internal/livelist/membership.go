@@ -83,12 +83,12 @@ func (u *Updater) noteEntry(before, after *wedding.Entry) {
 func (u *Updater) placeEntry(key string, e *wedding.Entry) {
 	// The entry is stored before the wedding, whose save may then precede the watch's arrival at the other nodes.
 	u.doubtful.add(key)
-	var holders map[*list]*wedding.Entry
+	var lists map[*list]*wedding.Entry
 	if r := u.rows[key]; r != nil {
-		holders = r.lists
+		lists = r.lists
 	}
-	for l, held := range holders {
-		if !l.query.matches(e) || !samePosition(held, e) {
+	for l, listed := range lists {
+		if !l.query.matches(e) || !samePosition(listed, e) {
 			u.stale.add(l)
 		}
 	}
@@ -97,7 +97,7 @@ func (u *Updater) placeEntry(key string, e *wedding.Entry) {
 	}
 	for _, party := range partiesOf(e) {
 		for l := range u.byParty[party] {
-			if holders[l] == nil && l.query.matches(e) {
+			if lists[l] == nil && l.query.matches(e) {
 				u.stale.add(l)
 			}
 		}

@@ -14,11 +14,11 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// maxWrites is the size of a mirror's queue of background writes.
+// maxWrites is the size of a replica's queue of background writes.
 const maxWrites = 256
 
-// mirror keeps a copy of a bucket's records in memory. Their names are their bucket keys without the prefix.
-type mirror[T any] struct {
+// replica keeps a copy of a bucket's records in memory. Their names are their bucket keys without the prefix.
+type replica[T any] struct {
 	bucket Bucket
 	prefix string
 	// decode reads a record that replaces was. If it returns false, the record is treated as deleted.
@@ -42,42 +42,42 @@ type mirror[T any] struct {
 
 // open loads the records and follows them until Close. name identifies them in the list of jobs and in requests
 // between nodes.
-func (m *mirror[T]) open(ctx context.Context, nodes journal.Nodes, name string, jobs *job.Supervisor, log zerolog.Logger) error {
+func (r *replica[T]) open(ctx context.Context, nodes journal.Nodes, name string, jobs *job.Supervisor, log zerolog.Logger) error {
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // Close calls it
-	m.cancel, m.closed, m.changed, m.writes = cancel, life.Done(), make(chan struct{}), make(chan func(context.Context), maxWrites)
-	m.records.Store(&map[string]T{})
-	m.readers = journal.NewReaders(nodes, "access."+name, log, func(ctx context.Context, _ string, revision uint64) error {
-		_, err := m.await(ctx, func(at uint64) bool { return at >= revision })
+	r.cancel, r.closed, r.changed, r.writes = cancel, life.Done(), make(chan struct{}), make(chan func(context.Context), maxWrites)
+	r.records.Store(&map[string]T{})
+	r.readers = journal.NewReaders(nodes, "access."+name, log, func(ctx context.Context, _ string, revision uint64) error {
+		_, err := r.await(ctx, func(at uint64) bool { return at >= revision })
 		return err
 	})
-	m.running.Go(func() { jobs.Loop(life, name+"-writer", m.writeQueued) })
-	err := journal.Follow(ctx, life, &m.running, jobs.Watch(name+"-watch", m.follow))
+	r.running.Go(func() { jobs.Loop(life, name+"-writer", r.writeQueued) })
+	err := journal.Follow(ctx, life, &r.running, jobs.Watch(name+"-watch", r.follow))
 	if err != nil {
-		m.Close()
+		r.Close()
 	}
 	return err
 }
 
 // Close stops watching the log. It is safe to call more than once.
-func (m *mirror[T]) Close() {
-	m.cancel()
-	m.running.Wait()
+func (r *replica[T]) Close() {
+	r.cancel()
+	r.running.Wait()
 }
 
 // all returns the records by name. The caller must not modify the map.
-func (m *mirror[T]) all() map[string]T { return *m.records.Load() }
+func (r *replica[T]) all() map[string]T { return *r.records.Load() }
 
 // applied returns the revision of the newest change that the records include.
-func (m *mirror[T]) applied() uint64 {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.revision
+func (r *replica[T]) applied() uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.revision
 }
 
 // later queues a write to the log. It returns false if the queue is full.
-func (m *mirror[T]) later(write func(context.Context)) bool {
+func (r *replica[T]) later(write func(context.Context)) bool {
 	select {
-	case m.writes <- write:
+	case r.writes <- write:
 		return true
 	default:
 		return false
@@ -85,10 +85,10 @@ func (m *mirror[T]) later(write func(context.Context)) bool {
 }
 
 // writeQueued makes the writes that later has queued, until ctx is done.
-func (m *mirror[T]) writeQueued(ctx context.Context) {
+func (r *replica[T]) writeQueued(ctx context.Context) {
 	for {
 		select {
-		case write := <-m.writes:
+		case write := <-r.writes:
 			write(ctx)
 		case <-ctx.Done():
 			return
@@ -97,57 +97,57 @@ func (m *mirror[T]) writeQueued(ctx context.Context) {
 }
 
 // follow watches the bucket. It collects the initial records in one map, instead of copying it for each.
-func (m *mirror[T]) follow(ctx context.Context, loaded func()) error {
+func (r *replica[T]) follow(ctx context.Context, loaded func()) error {
 	initial, newest := map[string]T{}, uint64(0)
-	return m.bucket.WatchKeys(ctx, m.prefix+">", func(c journal.Change) {
-		name, current := strings.TrimPrefix(c.Key, m.prefix), initial
+	return r.bucket.WatchKeys(ctx, r.prefix+">", func(c journal.Change) {
+		name, current := strings.TrimPrefix(c.Key, r.prefix), initial
 		if initial == nil {
-			current = m.all()
+			current = r.all()
 		}
-		if m.absorb != nil && m.absorb(current, name, c.Data) {
+		if r.absorb != nil && r.absorb(current, name, c.Data) {
 			return
 		}
 		if newest = c.Revision; initial != nil {
-			m.apply(initial, name, c)
+			r.apply(initial, name, c)
 		} else {
-			m.change(newest, func(all map[string]T) { m.apply(all, name, c) })
+			r.change(newest, func(all map[string]T) { r.apply(all, name, c) })
 		}
 	}, func() {
-		m.change(newest, func(all map[string]T) { clear(all); maps.Copy(all, initial) })
+		r.change(newest, func(all map[string]T) { clear(all); maps.Copy(all, initial) })
 		initial = nil
 		loaded()
 	})
 }
 
-func (m *mirror[T]) apply(all map[string]T, name string, c journal.Change) {
+func (r *replica[T]) apply(all map[string]T, name string, c journal.Change) {
 	was := all[name]
 	if delete(all, name); c.Deleted {
 		return
 	}
-	if record, ok := m.decode(name, c.Value, was); ok {
+	if record, ok := r.decode(name, c.Value, was); ok {
 		all[name] = record
 	}
 }
 
 // change swaps in an edited copy of the records, and wakes the waiters. revision is 0 if this node anticipates a write.
-func (m *mirror[T]) change(revision uint64, edit func(map[string]T)) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	all := maps.Clone(m.all())
-	if edit(all); m.expired != nil {
-		maps.DeleteFunc(all, m.expired)
+func (r *replica[T]) change(revision uint64, edit func(map[string]T)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	all := maps.Clone(r.all())
+	if edit(all); r.expired != nil {
+		maps.DeleteFunc(all, r.expired)
 	}
-	m.records.Store(&all)
-	close(m.changed)
-	m.revision, m.changed = max(m.revision, revision), make(chan struct{})
+	r.records.Store(&all)
+	close(r.changed)
+	r.revision, r.changed = max(r.revision, revision), make(chan struct{})
 }
 
 // await waits until done returns true, and returns the revision at that point.
-func (m *mirror[T]) await(ctx context.Context, done func(revision uint64) bool) (uint64, error) {
+func (r *replica[T]) await(ctx context.Context, done func(revision uint64) bool) (uint64, error) {
 	for {
-		m.mu.Lock()
-		changed, revision, ok := m.changed, m.revision, done(m.revision)
-		m.mu.Unlock()
+		r.mu.Lock()
+		changed, revision, ok := r.changed, r.revision, done(r.revision)
+		r.mu.Unlock()
 		if ok {
 			return revision, nil
 		}
@@ -155,17 +155,17 @@ func (m *mirror[T]) await(ctx context.Context, done func(revision uint64) bool) 
 		case <-changed:
 		case <-ctx.Done():
 			return 0, fmt.Errorf("the change is stored, but this node has not applied it yet: %w", context.Cause(ctx))
-		case <-m.closed:
+		case <-r.closed:
 			return 0, ErrClosed
 		}
 	}
 }
 
 // enforce waits until done returns true on this node, and then until the other nodes have caught up.
-func (m *mirror[T]) enforce(ctx context.Context, done func(revision uint64) bool) error {
-	revision, err := m.await(ctx, done)
+func (r *replica[T]) enforce(ctx context.Context, done func(revision uint64) bool) error {
+	revision, err := r.await(ctx, done)
 	if err == nil {
-		m.readers.Await(ctx, "", revision)
+		r.readers.Await(ctx, "", revision)
 	}
 	return err
 }
