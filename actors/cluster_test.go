@@ -72,7 +72,7 @@ func (c *nodes) connect(n *node) *peers.Peers {
 		return addr, ok
 	}})
 	if err == nil {
-		err = p.UseLog(n.journal)
+		err = p.UseLog(n.journal.Bus)
 	}
 	if err != nil {
 		c.t.Fatal(err)

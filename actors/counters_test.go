@@ -3,7 +3,7 @@ package actors_test
 import (
 	"testing"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // A budget that cannot be decoded starts again, and does not stop deliveries.
@@ -13,7 +13,7 @@ func TestCorruptBudgetDoesNotStopDeliveries(t *testing.T) {
 	a := newSMSAccount(t, n)
 	a.share("hers", "cpl_lena", nil)
 	wantTestReason(t, n, "hers", "")
-	var stored []journal.Value
+	var stored []stream.Value
 	seen, err := n.journal.KV(t.Context(), "seen")
 	if err == nil {
 		stored, err = seen.List(t.Context(), "budget.*")

@@ -13,19 +13,20 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // laggingBucket is a configuration whose changes reach the node only after it has asked for a mapping.
 type laggingBucket struct {
-	*journal.Bucket
+	*buckets.Bucket
 	lags  atomic.Bool
 	asked chan struct{}
 }
 
-func (b *laggingBucket) Watch(ctx context.Context, change func(journal.Change), ready func()) error {
-	return b.Bucket.Watch(ctx, func(c journal.Change) {
+func (b *laggingBucket) Watch(ctx context.Context, change func(stream.Change), ready func()) error {
+	return b.Bucket.Watch(ctx, func(c stream.Change) {
 		if b.lags.Load() {
 			select {
 			case <-b.asked:
@@ -36,7 +37,7 @@ func (b *laggingBucket) Watch(ctx context.Context, change func(journal.Change), 
 	}, ready)
 }
 
-func (b *laggingBucket) Get(ctx context.Context, key string) (journal.Value, error) {
+func (b *laggingBucket) Get(ctx context.Context, key string) (stream.Value, error) {
 	if key == "mapping.new" && b.lags.Swap(false) {
 		close(b.asked)
 	}
@@ -221,7 +222,7 @@ func TestDeliveriesOfAnEarlierReleaseAreChecked(t *testing.T) {
 
 func (n *node) enqueueRouted(d *event.Delivery) {
 	n.t.Helper()
-	if err := n.journal.Enqueue(n.t.Context(), d); err != nil {
+	if err := n.journal.Work.Enqueue(n.t.Context(), d); err != nil {
 		n.t.Fatal(err)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -41,7 +41,7 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	n.letters(1)
 	n.health("studio", func(h event.Health) bool { return h.State == event.Open && h.Parked >= 2*each-5 })
 
-	want := journal.Erased{Events: each + 1, Deliveries: each, DeadLetters: 1}
+	want := eraser.Erased{Events: each + 1, Deliveries: each, DeadLetters: 1}
 	testkit.Eventually(t, "all events to be routed, and their deliveries to be stored", func() (any, bool) {
 		status, err := n.journal.Status(t.Context())
 		if err != nil {
@@ -130,7 +130,7 @@ func (n *node) erasesRecords(each int) {
 			n.t.Fatal(err)
 		}
 	}
-	want := journal.Erased{Events: 1, Records: theirs + 1} // the new event; the deliveries' records and the receipt
+	want := eraser.Erased{Events: 1, Records: theirs + 1} // the new event; the deliveries' records and the receipt
 	what := erasure.Erase{Wedding: "c1", Records: true, Only: true}
 	if _, left, err := n.Erase(n.t.Context(), what); left != want || err != nil {
 		n.t.Fatalf("looked for: %+v, %v; want %+v", left, err, want)

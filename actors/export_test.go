@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/tree/integration"
 	"github.com/wedsync/wedsync/actors/tree/shard"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // BreakIntegration makes the actor of an integration panic.
@@ -20,7 +20,7 @@ func (s *System) BreakIntegration(id string) {
 
 // BreakShard makes the shard's actor panic.
 func (s *System) BreakShard(number int) {
-	s.runtime.Send(s.held(number), shard.EventsPulled{Events: []*journal.RoutedEvent{nil}})
+	s.runtime.Send(s.held(number), shard.EventsPulled{Events: []*shards.RoutedEvent{nil}})
 }
 
 // held waits until this node owns the shard.

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics/live"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
 )
 
@@ -25,7 +25,7 @@ import (
 //
 // Erase repeats until it finds nothing more, and returns the counts of removed and remaining items. Items remain
 // only if matching events are still being published. After an error or a crash, call it again.
-func (s *System) Erase(ctx context.Context, what erasure.Erase) (removed, left journal.Erased, err error) {
+func (s *System) Erase(ctx context.Context, what erasure.Erase) (removed, left eraser.Erased, err error) {
 	return s.eraser.Erase(ctx, what)
 }
 

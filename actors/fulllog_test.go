@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -42,7 +43,7 @@ func TestFullWorkQueueDrains(t *testing.T) {
 // full waits until a stream has room for less than one more delivery.
 func (n *node) full(stream string) {
 	n.t.Helper()
-	n.awaitStream(stream, "to be full", func(s journal.StreamStatus) bool { return s.MaxBytes-s.Bytes < 1000 })
+	n.awaitStream(stream, "to be full", func(s layout.StreamStatus) bool { return s.MaxBytes-s.Bytes < 1000 })
 }
 
 // A log that is full of held deliveries drains when they are due.
@@ -64,7 +65,7 @@ func TestLogFullOfHeldDeliveriesDrains(t *testing.T) {
 	for i := range lanes {
 		n.publish("studio", fmt.Sprint("l", i), 0, each)
 	}
-	n.awaitStream("DL", "to be nearly full", func(s journal.StreamStatus) bool { return s.Bytes > s.MaxBytes/8*7 })
+	n.awaitStream("DL", "to be nearly full", func(s layout.StreamStatus) bool { return s.Bytes > s.MaxBytes/8*7 })
 	clock.set(t, "2027-06-13T07:00:01+02:00")
 	clock.run() // parking is retried after a delay, so the clock must run
 	inOrder(t, s.wait(t, lanes*each))
@@ -114,7 +115,7 @@ func TestFullRecordStreamDoesNotBlockDeliveries(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return status.Streams[slices.IndexFunc(status.Streams, func(s journal.StreamStatus) bool { return s.Name == "REC" })].FirstSeq
+		return status.Streams[slices.IndexFunc(status.Streams, func(s layout.StreamStatus) bool { return s.Name == "REC" })].FirstSeq
 	}
 	for round() <= 1 { // until the oldest record is evicted
 	}

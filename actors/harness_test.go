@@ -25,6 +25,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -360,11 +361,11 @@ func (n *node) awaitNoShards() {
 }
 
 // awaitStream waits until the status of a stream in the log satisfies want.
-func (n *node) awaitStream(name, description string, want func(journal.StreamStatus) bool) {
+func (n *node) awaitStream(name, description string, want func(layout.StreamStatus) bool) {
 	n.t.Helper()
 	testkit.Eventually(n.t, "stream "+name+" "+description, func() (any, bool) {
 		status, err := n.journal.Status(n.t.Context())
-		at := slices.IndexFunc(status.Streams, func(s journal.StreamStatus) bool { return s.Name == name })
+		at := slices.IndexFunc(status.Streams, func(s layout.StreamStatus) bool { return s.Name == name })
 		if err != nil || at < 0 {
 			return err, false
 		}
@@ -376,7 +377,7 @@ func (n *node) awaitStream(name, description string, want func(journal.StreamSta
 func (n *node) awaitParked(id string, count uint64) {
 	n.t.Helper()
 	testkit.Eventually(n.t, fmt.Sprint(count, " parked deliveries"), func() (string, bool) {
-		page, err := n.journal.Queue(id).Read(n.t.Context(), 0, 0)
+		page, err := n.journal.Work.Queue(id).Read(n.t.Context(), 0, 0)
 		return fmt.Sprintf("%d stored, error %v", page.Total, err), err == nil && page.Total >= count
 	})
 }
@@ -385,7 +386,7 @@ func (n *node) awaitParked(id string, count uint64) {
 func (n *node) emptied() {
 	n.t.Helper()
 	testkit.EventuallyEqual(n.t, "the number of offered deliveries", 0, n.Offered)
-	n.awaitStream("DL", "to be empty", func(s journal.StreamStatus) bool { return s.Messages == 0 })
+	n.awaitStream("DL", "to be empty", func(s layout.StreamStatus) bool { return s.Messages == 0 })
 }
 
 // awaitRouted waits until the saved progress of the shards includes all events.
@@ -396,7 +397,7 @@ func (n *node) awaitRouted() {
 		n.t.Fatal(err)
 	}
 	testkit.Eventually(n.t, "all events to be routed", func() (uint64, bool) {
-		routed, err := n.journal.RoutedUpTo(n.t.Context())
+		routed, err := n.journal.Routing.RoutedUpTo(n.t.Context())
 		return routed, err == nil && routed >= last
 	})
 }

@@ -59,7 +59,7 @@ func TestHealthListsFetchOnlyWhatTheyNeed(t *testing.T) {
 	owner.publish("down", "x", 0, 1)
 	owner.health("down", func(h event.Health) bool { return h.State == event.Open })
 	held := &event.Delivery{V: event.Version, ID: "d", EventID: "e", EventSeq: 1, Channel: "a:b", Integration: "i1", NotBefore: time.Now().Add(time.Hour)}
-	if err := owner.journal.Enqueue(t.Context(), held); err != nil {
+	if err := owner.journal.Work.Enqueue(t.Context(), held); err != nil {
 		t.Fatal(err)
 	}
 	isDown := func(h event.Health) bool { return h.Integration == "down" && h.State == event.Open }

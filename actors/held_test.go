@@ -11,7 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -115,7 +115,7 @@ func gauge(t *testing.T, metrics *prometheus.Registry, name, vendor string) floa
 func TestOversizedDigestIsSplit(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
-	const count = journal.MaxJoined + 2
+	const count = scheduled.DigestSize + 2
 	n := startAt(t, "2027-06-13T12:00:00+02:00")
 	sim := n.textCouple(event.Target{Digest: every(time.Second)})
 	for i := range count {
@@ -127,14 +127,14 @@ func TestOversizedDigestIsSplit(t *testing.T) {
 	for _, one := range told(t, sim, 2) {
 		heads = append(heads, one[:len(couple+" 256 updates")])
 	}
-	if want := []string{fmt.Sprintf("%s %d updates", couple, journal.MaxJoined), couple + " 2 updates: "}; !slices.Equal(heads, want) {
+	if want := []string{fmt.Sprintf("%s %d updates", couple, scheduled.DigestSize), couple + " 2 updates: "}; !slices.Equal(heads, want) {
 		t.Errorf("told %q, want %q", heads, want)
 	}
 	ends := map[event.Outcome]int{}
 	for _, r := range n.results(count) {
 		ends[r.Result.Outcome]++
 	}
-	if ends[event.Delivered] != 2 || ends[event.Skipped] != journal.MaxJoined {
+	if ends[event.Delivered] != 2 || ends[event.Skipped] != scheduled.DigestSize {
 		t.Errorf("ended as %v", ends)
 	}
 }

@@ -395,7 +395,7 @@ func TestStoredMessageOfAnEarlierReleaseIsSentAndThenCorrected(t *testing.T) {
 	if err := event.Decode(fmt.Appendf(nil, storedBy84fabde1, entry.Integration.Category), &d); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.journal.Enqueue(t.Context(), &d); err != nil {
+	if err := f.journal.Work.Enqueue(t.Context(), &d); err != nil {
 		t.Fatal(err)
 	}
 	f.advance(2 * time.Hour)

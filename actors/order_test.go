@@ -18,7 +18,7 @@ import (
 func (n *node) queuedEver() uint64 {
 	n.t.Helper()
 	d := &event.Delivery{ID: "probe", EventSeq: 1 << 40, Integration: "nobody"}
-	last, err := n.journal.EnqueueAt(n.t.Context(), d)
+	last, err := n.enqueue(d)
 	if err != nil {
 		n.t.Fatal(err)
 	}

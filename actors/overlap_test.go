@@ -66,7 +66,7 @@ func TestAWriteWaitsIfItsWeddingHasChangedElsewhere(t *testing.T) {
 	if _, err := n.journal.Append(t.Context(), unmapped); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.journal.AwaitRouted(t.Context(), []string{unmapped.Channel}); err != nil {
+	if err := n.journal.Routing.AwaitRouted(t.Context(), []string{unmapped.Channel}); err != nil {
 		t.Fatal(err)
 	}
 	n.publish("studio", "b", 0, 1)

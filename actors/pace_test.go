@@ -90,7 +90,7 @@ func (f *flooded) sent(count int64) string {
 func (f *flooded) held(count uint64) {
 	f.t.Helper()
 	f.settle()
-	if all, err := f.journal.HeldFor(f.t.Context(), "hers"); all["hers"].Count != count {
+	if all, err := f.journal.Work.Scheduled.Counts(f.t.Context(), "hers"); all["hers"].Count != count {
 		f.t.Fatalf("%d deliveries are held, want %d: %v", all["hers"].Count, count, err)
 	}
 }

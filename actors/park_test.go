@@ -53,6 +53,15 @@ func TestUnreportedParkedDeliveriesAreSent(t *testing.T) {
 	n.emptied()
 }
 
+// enqueue adds a delivery to the work queue, and returns its position.
+func (n *node) enqueue(d *event.Delivery) (uint64, error) {
+	positions, err := n.journal.Work.Queue(d.Integration).Append(n.t.Context(), "", []*event.Delivery{d})
+	if err != nil {
+		return 0, err
+	}
+	return positions[0], nil
+}
+
 // storeParked stores deliveries as an earlier release did with those that did not fit in memory.
 func (n *node) storeParked(ds []*event.Delivery) error {
 	subject := func(d *event.Delivery) string {
@@ -75,9 +84,9 @@ func (n *node) takeQueued(id string, publish func(), count int) (ds []*event.Del
 	testkit.EventuallyEqual(n.t, "the number of offered deliveries", 0, n.Offered)
 	n.placement.set("")
 	testkit.EventuallyEqual(n.t, "the number of running shards", 0, n.Mailboxes)
-	queued, err := n.journal.Waiting(ctx, 0, count)
+	queued, err := n.journal.Work.Waiting(ctx, 0, count)
 	for _, q := range queued {
-		ds, err = append(ds, q.Delivery), errors.Join(err, n.journal.Unpark(ctx, q.Seq))
+		ds, err = append(ds, q.Delivery), errors.Join(err, n.journal.Work.Remove(ctx, q.Seq))
 	}
 	if err = errors.Join(err, n.registry.Resume(ctx, id)); err != nil {
 		n.t.Fatal(err)

@@ -46,7 +46,7 @@ func (n *node) everythingStored() string {
 	var all strings.Builder
 	err := errors.Join(
 		n.journal.Weddings().Each(n.t.Context(), func(_ string, data []byte) error { _, err := all.Write(data); return err }),
-		n.journal.EachEvent(n.t.Context(), func(ev *event.Event) { fmt.Fprintln(&all, ev.ID, string(ev.Payload)) }),
+		n.journal.Eraser.EachEvent(n.t.Context(), func(ev *event.Event) { fmt.Fprintln(&all, ev.ID, string(ev.Payload)) }),
 	)
 	if err != nil {
 		n.t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -320,7 +321,7 @@ func TestErasedClientIsForgotten(t *testing.T) {
 	n.sync("c", later) // queued behind the call in flight
 	// The actor records only the deliveries that it has read from the queue.
 	n.health("crm", func(h event.Health) bool { return h.InFlight == 1 && h.Waiting == 1 })
-	want := journal.Erased{Deliveries: 2, Clients: 4}
+	want := eraser.Erased{Deliveries: 2, Clients: 4}
 	if removed, left, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c.1"}); removed != want || left.Sum() != 0 || err != nil {
 		t.Errorf("erased %+v, left %+v, %v; want %+v", removed, left, err, want)
 	}
@@ -335,7 +336,7 @@ func TestErasedClientIsForgotten(t *testing.T) {
 		t.Errorf("%d records do not tell of whom, want 2", anonymous)
 	}
 	n.health("crm", func(h event.Health) bool { return h.Waiting+h.InFlight == 0 })
-	if got, err := n.journal.Client(t.Context(), "crm", "c.1"); got.Had || got.Hash != "" || err != nil {
+	if got, err := n.journal.Clients.Get(t.Context(), "crm", "c.1"); got.Had || got.Hash != "" || err != nil {
 		t.Errorf("remembered is %+v, %v", got, err)
 	}
 	for _, id := range []string{"b", "c"} {
@@ -376,7 +377,7 @@ func TestClientErasedDuringSync(t *testing.T) {
 		t.Errorf("%+v; the vendor has %v", s, sim.Clients())
 	}
 	n.emptied()
-	if c, err := n.journal.Client(t.Context(), "crm", "c.1"); c.Queued != "" || c.Had || err != nil {
+	if c, err := n.journal.Clients.Get(t.Context(), "crm", "c.1"); c.Queued != "" || c.Had || err != nil {
 		t.Errorf("remembered is %+v, %v", c, err)
 	}
 }

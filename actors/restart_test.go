@@ -79,7 +79,7 @@ func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 	var err error
 	for _, d := range slices.Concat(ds[9:], ds[:9]) {
 		d.Sequenced = false
-		if d.Queued, err = n.journal.EnqueueAt(t.Context(), d); err != nil {
+		if d.Queued, err = n.enqueue(d); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -87,7 +87,7 @@ func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 	err = n.storeParked(parked)
 	for _, d := range parked {
 		if d != ds[6] { // it was parked just before a crash
-			err = errors.Join(err, n.journal.Unpark(t.Context(), d.Queued))
+			err = errors.Join(err, n.journal.Work.Remove(t.Context(), d.Queued))
 		}
 	}
 	if err != nil {

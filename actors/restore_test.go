@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -25,7 +25,7 @@ func (c *chasing) restore(changes ...func()) {
 		change()
 	}
 	now := c.now()
-	data, err := json.Marshal([]journal.Gap{{From: now, To: now.Add(time.Hour)}})
+	data, err := json.Marshal([]layout.Gap{{From: now, To: now.Add(time.Hour)}})
 	c.check(err)
 	config, err := c.journal.KV(c.t.Context(), "config")
 	c.check(err)
@@ -142,7 +142,7 @@ func TestUnroutedEventsInABackupWaitForTheirOwnReviews(t *testing.T) {
 	})
 	c.wantWaiting(2, 1)
 	var last *event.Event
-	c.check(c.journal.EachEvent(c.t.Context(), func(ev *event.Event) {
+	c.check(c.journal.Eraser.EachEvent(c.t.Context(), func(ev *event.Event) {
 		if ev.Type == "timeline.updated" {
 			last = ev
 		}
@@ -195,10 +195,10 @@ func TestMessagesThatABackupLacksFollowTheReview(t *testing.T) {
 			cause(c)
 			c.wantWaiting(0, 1)
 			c.restore(func() {
-				pending, err := c.journal.Waiting(t.Context(), 0, 10)
+				pending, err := c.journal.Work.Waiting(t.Context(), 0, 10)
 				c.check(err)
 				for _, e := range pending {
-					c.check(c.journal.Unpark(t.Context(), e.Seq))
+					c.check(c.journal.Work.Remove(t.Context(), e.Seq))
 				}
 			})
 			c.check(c.registry.Resume(t.Context(), "mail"))

@@ -11,14 +11,14 @@ import (
 )
 
 // KeepForReview makes the pending deliveries of a restored or salvaged log wait until their weddings are reviewed. Call it before any
-// System uses the log. It may be repeated, and does nothing if the log has no [journal.Gap].
+// System uses the log. It may be repeated, and does nothing if the log has no [layout.Gap].
 func KeepForReview(ctx context.Context, j *journal.Journal) error {
 	weddings := &keeper.Service{Common: &deps.Common{Journal: j}}
 	if gaps, err := weddings.Gaps(ctx); len(gaps) == 0 {
 		return err
 	}
 	check := weddings.NewReviewCheck()
-	return j.ReviewQueue().Collect(ctx, func(d *event.Delivery) (string, error) { return check.Awaited(ctx, d) })
+	return j.Work.ReviewQueue().Collect(ctx, func(d *event.Delivery) (string, error) { return check.Awaited(ctx, d) })
 }
 
 // Unreviewed counts the weddings and deliveries that wait for a review after a restore.
@@ -30,7 +30,7 @@ func (s *System) Unreviewed(ctx context.Context) (u alerts.Unreviewed, err error
 	if err != nil {
 		return u, err
 	}
-	queue := s.cfg.Journal.ReviewQueue()
+	queue := s.cfg.Journal.Work.ReviewQueue()
 	counts, err := queue.Counts(ctx)
 	for _, count := range counts {
 		u.Deliveries += count

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -317,7 +317,7 @@ func TestFailedDigestIsSentSeparately(t *testing.T) {
 // stored waits until the log contains count deliveries.
 func (n *node) stored(t *testing.T, count uint64) {
 	t.Helper()
-	n.awaitStream("DL", fmt.Sprint("to have ", count, " messages"), func(s journal.StreamStatus) bool { return s.Messages == count })
+	n.awaitStream("DL", fmt.Sprint("to have ", count, " messages"), func(s layout.StreamStatus) bool { return s.Messages == count })
 }
 
 // An event that is routed again after a crash does not join a second digest.

@@ -51,7 +51,7 @@ func (n *node) publishBulky(id, lane string, from, count int) {
 func (n *node) admitted(count int) int {
 	n.t.Helper()
 	return testkit.Eventually(n.t, "each delivery to be pending or dead", func() (int, bool) {
-		waiting, err := n.journal.Waiting(n.t.Context(), 0, 1000)
+		waiting, err := n.journal.Work.Waiting(n.t.Context(), 0, 1000)
 		pending := map[string]bool{}
 		for _, w := range waiting {
 			if w.Delivery.Integration == "studio" && len(w.Delivery.Body) > bulkyBytes {

@@ -110,7 +110,7 @@ func (n *node) again(r event.DeliveryRecord) {
 	said := n.history(r.Channel)[0]
 	body := fmt.Sprintf(`{"type":%q,"payload":%s,"occurredAt":%q,"via":[%q]}`,
 		said.Type, said.Payload, said.OccurredAt.Format(time.RFC3339Nano), r.Integration)
-	if err := n.journal.Enqueue(n.t.Context(), &event.Delivery{
+	if err := n.journal.Work.Enqueue(n.t.Context(), &event.Delivery{
 		V: event.Version, ID: r.ID, EventID: r.EventID, EventSeq: said.Seq, EventType: r.EventType, Channel: r.Channel,
 		Integration: r.Integration, Vendor: r.Vendor, Vars: map[string]string{"supplierId": "42"}, WeddingID: r.WeddingID,
 		CorrelationID: said.CorrelationID, AcceptedAt: r.AcceptedAt, RoutedAt: r.RoutedAt, Replay: 1, Body: json.RawMessage(body),

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -50,7 +50,7 @@ func (c *chasing) restartAfter(change func()) {
 
 func (c *chasing) mapFlorist() { c.route("mail", "supplier:dashboard:{supplierId}", event.Target{}) }
 
-func (c *chasing) seenBucket() *journal.Bucket {
+func (c *chasing) seenBucket() *buckets.Bucket {
 	c.t.Helper()
 	seen, err := c.journal.KV(c.t.Context(), "seen")
 	c.check(err)

@@ -85,7 +85,7 @@ func (c *chasing) bookQuietly(n int, target event.Target) []string {
 func (c *chasing) release(held uint64, after time.Duration) {
 	c.t.Helper()
 	c.settle()
-	if all, err := c.journal.HeldFor(c.t.Context(), "mail"); all["mail"].Count != held {
+	if all, err := c.journal.Work.Scheduled.Counts(c.t.Context(), "mail"); all["mail"].Count != held {
 		c.t.Fatalf("%d deliveries are held, want %d: %v", all["mail"].Count, held, err)
 	}
 	c.shut()

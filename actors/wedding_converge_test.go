@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -110,7 +110,7 @@ func TestWeddingCorrectsWithoutTheEvent(t *testing.T) {
 	seq := n.announce(news{payload: atMill})
 	n.knows("Mill")
 	n.emptied()
-	if gone, err := n.journal.Erase(t.Context(), journal.Selection{
+	if gone, err := n.journal.Eraser.Erase(t.Context(), eraser.Selection{
 		Event: func(ev *event.Event) bool { return ev.Seq == seq }, Delivery: func(*event.Delivery) bool { return false },
 		Client: func(string, time.Time) bool { return false },
 	}, false); err != nil || gone.Events != 1 {

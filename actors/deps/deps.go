@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
@@ -31,12 +32,12 @@ type Common struct {
 func (c *Common) LoopName(loop string) string { return loop + " on " + c.Node }
 
 // Seen returns the bucket whose entries expire after eight days.
-func (c *Common) Seen() *journal.Bucket { return c.bucket("seen") }
+func (c *Common) Seen() *buckets.Bucket { return c.bucket("seen") }
 
 // ConfigBucket returns the bucket that has the configuration.
-func (c *Common) ConfigBucket() *journal.Bucket { return c.bucket("config") }
+func (c *Common) ConfigBucket() *buckets.Bucket { return c.bucket("config") }
 
-func (c *Common) bucket(name string) *journal.Bucket {
+func (c *Common) bucket(name string) *buckets.Bucket {
 	b, _ := c.Journal.KV(context.Background(), name) // the bucket's own methods report a closed log
 	return b
 }

@@ -195,3 +195,9 @@ type DeadLetter struct {
 	Detail   string    `json:"detail,omitempty"`
 	DiedAt   time.Time `json:"diedAt"`
 }
+
+// QueueEntry is a pending delivery and its position in the log.
+type QueueEntry struct {
+	Seq      uint64
+	Delivery *Delivery
+}

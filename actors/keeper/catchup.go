@@ -120,7 +120,7 @@ type owing struct {
 // catchUp applies the routed events in the backlog, oldest first. It rests for as long as it works, and stops early
 // when this node no longer leads. It returns the number of events that it has applied.
 func (s *Service) catchUp(ctx context.Context, backlog progress.Backlog) (applied int, err error) {
-	routed, err := s.Journal.RoutedUpTo(ctx)
+	routed, err := s.Journal.Routing.RoutedUpTo(ctx)
 	if err != nil || backlog[0].From > routed {
 		return 0, err
 	}
@@ -160,7 +160,7 @@ func (c *catchUp) findUnfinished(ctx context.Context, backlog progress.Backlog) 
 		}
 	}
 	for after, more := uint64(0), true; more; {
-		page, err := c.Journal.Waiting(ctx, after, replayPage)
+		page, err := c.Journal.Work.Waiting(ctx, after, replayPage)
 		if err != nil {
 			return err
 		}
@@ -314,6 +314,6 @@ func (s *Service) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
 
 // Unrouted returns the statements about a wedding that some channels have accepted, and that routing may not have applied yet.
 func (s *Service) Unrouted(ctx context.Context, w *wedding.Wedding, channels []string) ([]*facts.Statement, error) {
-	events, err := s.Journal.Unrouted(ctx, channels, replayPage)
+	events, err := s.Journal.Routing.Unrouted(ctx, channels, replayPage)
 	return collect.Filter(s.admitted(w, events), w.Takes), err
 }

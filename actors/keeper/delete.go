@@ -47,5 +47,5 @@ func (s *Service) AwaitRouted(ctx context.Context, w *wedding.Wedding) error {
 	for _, p := range w.Participants {
 		channels = collect.AppendNew(channels, p.ChannelsOrDefault()...)
 	}
-	return s.Journal.AwaitRouted(ctx, channels)
+	return s.Journal.Routing.AwaitRouted(ctx, channels)
 }

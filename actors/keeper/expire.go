@@ -66,7 +66,7 @@ func (s *Service) sweep(ctx context.Context) error {
 	if s.ExpireContacts != nil {
 		failed = errors.Join(failed, s.ExpireContacts(ctx))
 	}
-	return errors.Join(failed, s.Journal.ExpireDeletions(ctx, s.Now()))
+	return errors.Join(failed, s.Journal.Buckets.ExpireDeletions(ctx, s.Now()))
 }
 
 func (s *Service) sweepWedding(ctx context.Context, id string, data []byte) (expired bool, err error) {

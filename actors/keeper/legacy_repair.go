@@ -72,7 +72,7 @@ func (s *Service) sightings(ctx context.Context, entries []*wedding.Entry) (map[
 		}
 	}
 	seen, pairs := map[string][]facts.Sighting{}, wedding.Pairs{}
-	err := s.Journal.EachEvent(ctx, func(ev *event.Event) {
+	err := s.Journal.Eraser.EachEvent(ctx, func(ev *event.Event) {
 		st := s.Statement(ev)
 		if st == nil {
 			return

@@ -120,7 +120,7 @@ func (s *Service) PreviewApplied(ctx context.Context, ev *event.Event) (*wedding
 
 // unapplied reports whether the event at a position may still be applied to its wedding, by routing or from the backlog.
 func (s *Service) unapplied(ctx context.Context, seq uint64) (bool, error) {
-	if routed, err := s.Journal.RoutedUpTo(ctx); routed < seq || err != nil {
+	if routed, err := s.Journal.Routing.RoutedUpTo(ctx); routed < seq || err != nil {
 		return true, err
 	}
 	backlog, err := s.Journal.Weddings().Backlog(ctx)

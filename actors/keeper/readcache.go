@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // readCacheBytes is the size at which a readCache takes no further weddings.
@@ -13,7 +13,7 @@ const readCacheBytes = 64 << 20
 // readCache has the stored weddings that one request has read. They are encoded, because each reader may change its copy.
 type readCache struct {
 	mu     sync.Mutex
-	stored map[string]journal.Value
+	stored map[string]stream.Value
 	bytes  int
 }
 
@@ -22,11 +22,11 @@ type readCacheKey struct{}
 // WithReadCache returns a context in which [Service.Read] gets each wedding from the log only once. It is for a request
 // that changes nothing and waits for no change.
 func WithReadCache(ctx context.Context) context.Context {
-	return context.WithValue(ctx, readCacheKey{}, &readCache{stored: map[string]journal.Value{}})
+	return context.WithValue(ctx, readCacheKey{}, &readCache{stored: map[string]stream.Value{}})
 }
 
 // fetch returns a stored wedding from the context's cache, or else from the log.
-func (s *Service) fetch(ctx context.Context, key string) (journal.Value, error) {
+func (s *Service) fetch(ctx context.Context, key string) (stream.Value, error) {
 	cache, ok := ctx.Value(readCacheKey{}).(*readCache)
 	if !ok {
 		return s.Journal.Weddings().Get(ctx, key)
@@ -41,14 +41,14 @@ func (s *Service) fetch(ctx context.Context, key string) (journal.Value, error) 
 	return stored, err
 }
 
-func (c *readCache) get(key string) (journal.Value, bool) {
+func (c *readCache) get(key string) (stream.Value, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	stored, ok := c.stored[key]
 	return stored, ok
 }
 
-func (c *readCache) put(key string, stored journal.Value) {
+func (c *readCache) put(key string, stored stream.Value) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.bytes < readCacheBytes {

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
 func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
@@ -73,7 +73,7 @@ func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
 	oldestMessage := func() uint64 {
 		status, err := o.Journal.Status(ctx)
 		o.must(err)
-		return collect.First(status.Streams, func(s journal.StreamStatus) bool { return s.Name == "WED" }).FirstSeq
+		return collect.First(status.Streams, func(s layout.StreamStatus) bool { return s.Name == "WED" }).FirstSeq
 	}
 	base := oldestMessage()
 

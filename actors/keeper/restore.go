@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
 // Gaps returns the gaps that restores have left. It reads them from the log only once.
@@ -20,7 +20,7 @@ func (s *Service) Gaps(ctx context.Context) (wedding.Gaps, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := wedding.Gaps(collect.Map(stored, func(gap journal.Gap) wedding.Gap { return wedding.Gap(gap) }))
+	all := wedding.Gaps(collect.Map(stored, func(gap layout.Gap) wedding.Gap { return wedding.Gap(gap) }))
 	s.gaps.Store(&all)
 	return all, nil
 }
@@ -55,12 +55,12 @@ func (k *Keeper) forgetLost(ctx context.Context) error {
 	if k.w.Recovery.Gap == nil || !slices.ContainsFunc(k.w.Recipients, hasPending) {
 		return nil
 	}
-	queue := k.Journal.ReviewQueue()
+	queue := k.Journal.Work.ReviewQueue()
 	kept, err := queue.Read(ctx, queue.Group(k.id))
 	if err != nil {
 		return err
 	}
-	k.w.Messenger().ForgetLost(k.w.Bind(k.Directory()), collect.Map(kept, func(e journal.Parked) *event.Delivery { return e.Delivery }), k.Now())
+	k.w.Messenger().ForgetLost(k.w.Bind(k.Directory()), collect.Map(kept, func(e event.QueueEntry) *event.Delivery { return e.Delivery }), k.Now())
 	k.wakeBy(k.Now().UTC()) // a correction is due even if the wedding sends no reminders or updates
 	return nil
 }

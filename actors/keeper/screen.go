@@ -63,7 +63,7 @@ func (s *Service) Latest(ctx context.Context, ev *event.Event, st *facts.Stateme
 			channels = collect.AppendNew(channels, "couple:updates:"+name.ID)
 		}
 	}
-	unrouted, err := s.Journal.Unrouted(ctx, channels, replayPage)
+	unrouted, err := s.Journal.Routing.Unrouted(ctx, channels, replayPage)
 	if err != nil {
 		return nil, err
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 var (
@@ -163,21 +164,21 @@ func (s *Service) try(ctx context.Context, id string, cmd Command) (Result, erro
 }
 
 // Read returns a stored wedding and its revision. It returns nil if there is none.
-func (s *Service) Read(ctx context.Context, id string) (*wedding.Wedding, journal.Value, error) {
+func (s *Service) Read(ctx context.Context, id string) (*wedding.Wedding, stream.Value, error) {
 	w, stored, err := s.readStored(ctx, id)
 	s.ShowRoles(w)
 	return w, stored, err
 }
 
 // readStored returns a wedding with only the roles that are stored, for a caller that will write it.
-func (s *Service) readStored(ctx context.Context, id string) (*wedding.Wedding, journal.Value, error) {
+func (s *Service) readStored(ctx context.Context, id string) (*wedding.Wedding, stream.Value, error) {
 	gaps, err := s.Gaps(ctx)
 	if err != nil {
-		return nil, journal.Value{}, err
+		return nil, stream.Value{}, err
 	}
 	stored, err := s.fetch(ctx, id)
 	if errors.Is(err, journal.ErrNotFound) {
-		return nil, journal.Value{}, nil
+		return nil, stream.Value{}, nil
 	}
 	if err != nil {
 		return nil, stored, err

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // ErrChanged means that a record does not have the revision that the caller has asked for.
@@ -17,7 +17,7 @@ type conditionalBucket interface {
 	DeleteRevision(ctx context.Context, key string, note []byte, revision uint64) error
 }
 
-var _ conditionalBucket = (*journal.Bucket)(nil)
+var _ conditionalBucket = (*buckets.Bucket)(nil)
 
 // Conditional changes a record only if it has one revision. Its methods are like the Registry's, but return ErrChanged otherwise.
 type Conditional struct {

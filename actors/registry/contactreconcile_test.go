@@ -13,7 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 func mailbox(id, to string) event.Integration {
@@ -24,11 +24,11 @@ func mailbox(id, to string) event.Integration {
 
 // stalling is a bucket that calls a function between a contact's commit and its first derived write.
 type stalling struct {
-	*journal.Bucket
+	*buckets.Bucket
 	stall func()
 }
 
-func (s stalling) Reserved() *journal.Bucket {
+func (s stalling) Reserved() *buckets.Bucket {
 	s.stall()
 	return s.Bucket.Reserved()
 }
@@ -64,7 +64,7 @@ func TestReconcilingUndoesNoLaterWrite(t *testing.T) {
 			n := start(t)
 			corrected := mailbox("first", "right@a.test")
 			corrected.Revision = put(t, n.Registry, mailbox("first", "wrong@a.test")).Revision
-			config, _ := n.store.Config.(*journal.Bucket)
+			config, _ := n.store.Config.(*buckets.Bucket)
 			stall := sync.OnceFunc(func() {
 				if err := c.meanwhile(t.Context(), n.open(t, zerolog.Nop())); err != nil {
 					t.Error(err)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const contactPrefix = "contact."
@@ -114,7 +114,7 @@ func (cs *Contacts) Delete(ctx context.Context, id string) error {
 }
 
 // decodeContact decodes a change of a contact. It returns nil for a deletion.
-func decodeContact(id string, change journal.Change) (*Contact, error) {
+func decodeContact(id string, change stream.Change) (*Contact, error) {
 	if change.Deleted {
 		return nil, nil
 	}

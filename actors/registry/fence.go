@@ -6,17 +6,19 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // logBucket is a Bucket in the log, whose Update also accepts the revision of a deletion.
 type logBucket interface {
 	Bucket
-	Get(ctx context.Context, key string) (journal.Value, error)
-	Reserved() *journal.Bucket
-	ExpiringAt(time.Time) *journal.Bucket
+	Get(ctx context.Context, key string) (stream.Value, error)
+	Reserved() *buckets.Bucket
+	ExpiringAt(time.Time) *buckets.Bucket
 }
 
-var _ logBucket = (*journal.Bucket)(nil)
+var _ logBucket = (*buckets.Bucket)(nil)
 
 // fencedWrite is a write to the config bucket that fails if its key has been written or deleted since it was read.
 // Bucket.Create is not enough for that, because it succeeds after another node has created and deleted the key.
@@ -24,7 +26,7 @@ type fencedWrite struct {
 	key      recordKey
 	last     uint64 // the result of lastWrite
 	data     []byte // nil deletes the key
-	reserved bool   // see journal.Bucket.Reserved
+	reserved bool   // see buckets.Bucket.Reserved
 	expiring bool   // the delete marker expires
 }
 
@@ -43,7 +45,7 @@ func (r *replica) lastWriteLocked(key recordKey) uint64 {
 }
 
 // noteDeletion keeps the revision of each delete marker in the config bucket.
-func (x *index) noteDeletion(bucket string, c journal.Change) {
+func (x *index) noteDeletion(bucket string, c stream.Change) {
 	if bucket == configBucket && c.Deleted {
 		x.deletions[c.Key] = c.Revision
 	}

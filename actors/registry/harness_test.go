@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Secrets of the generic signed webhook, as studiocloud takes them.
@@ -140,18 +141,18 @@ func lookup(tb testing.TB, r *registry.Registry, id string) *registry.Entry {
 type memory struct {
 	mu       sync.Mutex
 	revision uint64
-	values   map[string]journal.Value
+	values   map[string]stream.Value
 	watches  map[*watch]struct{}
 	silent   bool  // changes are not sent to watchers
 	broken   error // what Watch returns at once
 }
 
-type watch struct{ changes chan journal.Change }
+type watch struct{ changes chan stream.Change }
 
 var _ registry.Bucket = (*memory)(nil)
 
 func newMemory() *memory {
-	return &memory{values: map[string]journal.Value{}, watches: map[*watch]struct{}{}}
+	return &memory{values: map[string]stream.Value{}, watches: map[*watch]struct{}{}}
 }
 
 func (m *memory) Put(_ context.Context, key string, data []byte) (uint64, error) {
@@ -178,18 +179,18 @@ func (m *memory) Delete(_ context.Context, key string) error {
 	defer m.mu.Unlock()
 	delete(m.values, key)
 	m.revision++
-	m.tell(journal.Change{Value: journal.Value{Key: key, Revision: m.revision}, Deleted: true})
+	m.tell(stream.Change{Value: stream.Value{Key: key, Revision: m.revision}, Deleted: true})
 	return nil
 }
 
 func (m *memory) set(key string, data []byte) uint64 {
 	m.revision++
-	m.values[key] = journal.Value{Key: key, Data: data, Revision: m.revision}
-	m.tell(journal.Change{Value: m.values[key]})
+	m.values[key] = stream.Value{Key: key, Data: data, Revision: m.revision}
+	m.tell(stream.Change{Value: m.values[key]})
 	return m.revision
 }
 
-func (m *memory) tell(c journal.Change) {
+func (m *memory) tell(c stream.Change) {
 	if m.silent {
 		return
 	}
@@ -205,14 +206,14 @@ func (m *memory) hush(silent bool) {
 	m.silent = silent
 }
 
-func (m *memory) Watch(ctx context.Context, change func(journal.Change), ready func()) error {
-	w := &watch{make(chan journal.Change, 1024)}
+func (m *memory) Watch(ctx context.Context, change func(stream.Change), ready func()) error {
+	w := &watch{make(chan stream.Change, 1024)}
 	m.mu.Lock()
 	if m.broken != nil {
 		defer m.mu.Unlock()
 		return m.broken
 	}
-	var initial []journal.Value
+	var initial []stream.Value
 	for _, v := range m.values {
 		initial = append(initial, v)
 	}
@@ -224,7 +225,7 @@ func (m *memory) Watch(ctx context.Context, change func(journal.Change), ready f
 		delete(m.watches, w)
 	}()
 	for _, v := range initial {
-		change(journal.Change{Value: v})
+		change(stream.Change{Value: v})
 	}
 	ready()
 	for {

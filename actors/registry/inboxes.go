@@ -8,11 +8,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // Inboxes stores the status of each integration's recent webhooks in the "seen" bucket, which all nodes share.
 // Entries expire with the bucket's retention period. It is safe for concurrent use.
-type Inboxes struct{ Bucket *journal.Bucket }
+type Inboxes struct{ Bucket *buckets.Bucket }
 
 // InboxPrefix is the prefix of inbox keys. The integration's ID follows it.
 const InboxPrefix = "inbox."

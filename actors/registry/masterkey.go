@@ -18,6 +18,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // nodePrefix is the key prefix in the secrets bucket under which each node reports its master keys.
@@ -60,7 +62,7 @@ type MasterKeys struct {
 
 // MasterKeys returns the current use of master keys. It reads the log directly, not this node's index.
 func (r *Registry) MasterKeys(ctx context.Context) (MasterKeys, error) {
-	all, err := journal.Listed(ctx, r.config.Store.Secrets.Watch)
+	all, err := buckets.Listed(ctx, r.config.Store.Secrets.Watch)
 	if err != nil {
 		return MasterKeys{}, err
 	}
@@ -83,11 +85,11 @@ func (r *Registry) MasterKeys(ctx context.Context) (MasterKeys, error) {
 
 // Sealed counts the secrets in a bucket by the key that encrypted them. It does not need the keys.
 func Sealed(ctx context.Context, secrets Bucket) ([]SealedBy, error) {
-	all, err := journal.Listed(ctx, secrets.Watch)
+	all, err := buckets.Listed(ctx, secrets.Watch)
 	return countSealed(all), err
 }
 
-func countSealed(all []journal.Value) []SealedBy {
+func countSealed(all []stream.Value) []SealedBy {
 	sealed := map[uint32]map[string]bool{} // an integration's tokens do not count separately
 	for _, v := range all {
 		if strings.HasPrefix(v.Key, integrationPrefix) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // wire is a fake connection from one node to another.
@@ -39,9 +39,9 @@ type late struct {
 	let chan struct{}
 }
 
-func (l late) Watch(ctx context.Context, change func(journal.Change), ready func()) error {
+func (l late) Watch(ctx context.Context, change func(stream.Change), ready func()) error {
 	loaded := false
-	return l.Bucket.Watch(ctx, func(c journal.Change) {
+	return l.Bucket.Watch(ctx, func(c stream.Change) {
 		if loaded {
 			select {
 			case <-l.let:

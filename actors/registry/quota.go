@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // The settings that limit an owner's configuration.
@@ -43,7 +43,7 @@ type meteredBucket interface {
 	DeleteWithNote(ctx context.Context, key string, note []byte) error
 }
 
-var _ meteredBucket = (*journal.Bucket)(nil)
+var _ meteredBucket = (*buckets.Bucket)(nil)
 
 // Quota holds the limits per owner. It serializes each tenant's writes on this node, so concurrent writes can
 // exceed a limit only by one record for each other node, and by writes that were abandoned before they took effect.

@@ -23,11 +23,13 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
-// Bucket is a key-value bucket in the log, implemented by *journal.Bucket. Its methods are safe for concurrent use.
+// Bucket is a key-value bucket in the log, implemented by *buckets.Bucket. Its methods are safe for concurrent use.
 // Revisions increase across all keys of the bucket.
 type Bucket interface {
 	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
@@ -38,10 +40,10 @@ type Bucket interface {
 	Delete(ctx context.Context, key string) error
 	// Watch calls change for every existing value, then calls ready. After that it calls change for each update,
 	// in order and one at a time, until ctx is done.
-	Watch(ctx context.Context, change func(journal.Change), ready func()) error
+	Watch(ctx context.Context, change func(stream.Change), ready func()) error
 }
 
-var _ Bucket = (*journal.Bucket)(nil)
+var _ Bucket = (*buckets.Bucket)(nil)
 
 // Store holds the buckets that are the registry's source of truth.
 type Store struct {
@@ -53,8 +55,8 @@ type Store struct {
 type Config struct {
 	Store  Store
 	Sealer *Sealer
-	Node   string        // this node's name; if empty, the node neither reports its keys nor re-encrypts or retires secrets
-	Nodes  journal.Nodes // the other nodes; nil if there are none
+	Node   string    // this node's name; if empty, the node neither reports its keys nor re-encrypts or retires secrets
+	Nodes  bus.Nodes // the other nodes; nil if there are none
 	Logger zerolog.Logger
 	Jobs   *job.Supervisor  // optional; supervises the watches and the upkeep of secrets
 	Clock  *clock.Clock     // nil is the real time
@@ -153,9 +155,9 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	r.Settings.set("", Stored{})
 	for name, bucket := range map[string]Bucket{configBucket: config.Store.Config, secretsBucket: config.Store.Secrets} {
 		watch := config.Jobs.Watch(name+"-watch", func(ctx context.Context, ready func()) error {
-			return bucket.Watch(ctx, func(c journal.Change) { r.applyChange(name, c) }, ready)
+			return bucket.Watch(ctx, func(c stream.Change) { r.applyChange(name, c) }, ready)
 		})
-		if err := journal.Follow(ctx, watching, &r.watches, watch); err != nil {
+		if err := buckets.Follow(ctx, watching, &r.watches, watch); err != nil {
 			r.Close()
 			return nil, fmt.Errorf("load bucket %s: %w", name, err)
 		}

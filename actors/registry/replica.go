@@ -8,14 +8,14 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 )
 
 // replica is this node's copy of the two buckets. Its writes go to the log, and return once the copy has applied them.
 type replica struct {
 	config  Config
 	open    context.Context // done after Close
-	readers *journal.Readers
+	readers *bus.Readers
 
 	mu       sync.RWMutex // guards the fields below
 	index    *index
@@ -30,7 +30,7 @@ func (r *replica) init(open context.Context, config Config) {
 	r.problems = map[recordKey]Problem{}
 	r.applied = map[string]uint64{}
 	r.changed = make(chan struct{})
-	r.readers = journal.NewReaders(config.Nodes, "registry.applied", config.Logger, func(ctx context.Context, bucket string, revision uint64) error {
+	r.readers = bus.NewReaders(config.Nodes, "registry.applied", config.Logger, func(ctx context.Context, bucket string, revision uint64) error {
 		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
 	})
 }

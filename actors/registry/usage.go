@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // recordOverhead is roughly what the log stores with each record or delete marker, including its key.
@@ -65,7 +65,7 @@ func storedSize(data []byte) int {
 
 // chargeOf returns the charge for a record other than an integration or its secrets: a delete marker that names a
 // tenant, or a configuration record with the field chargedTo, such as a mapping or an API key.
-func chargeOf(bucket string, c journal.Change) charge {
+func chargeOf(bucket string, c stream.Change) charge {
 	if c.Deleted {
 		if len(c.Data) != binary.Size(tenantID(0)) {
 			return charge{}

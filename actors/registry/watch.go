@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Remapped returns a channel that is closed when a mapping, the settings or a contact's role next change.
@@ -17,7 +17,7 @@ func (r *Registry) Remapped() <-chan struct{} {
 }
 
 // applyChange applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
-func (r *Registry) applyChange(bucket string, c journal.Change) {
+func (r *Registry) applyChange(bucket string, c stream.Change) {
 	apply, id, err := r.decodeChange(bucket, c)
 	r.changing.Lock()
 	defer r.changing.Unlock()
@@ -27,7 +27,7 @@ func (r *Registry) applyChange(bucket string, c journal.Change) {
 }
 
 // updateIndex applies the results of decodeChange, and returns the integrations that have changed.
-func (r *Registry) updateIndex(bucket string, c journal.Change, apply func() bool, id string, err error) (affected []string) {
+func (r *Registry) updateIndex(bucket string, c stream.Change, apply func() bool, id string, err error) (affected []string) {
 	key, charge := recordKey{bucket, c.Key}, chargeOf(bucket, c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -111,7 +111,7 @@ func (r *Registry) Problems() []Problem {
 // decodeChange decodes a change without holding r.mu. It returns a function that applies the change to the index and
 // reports whether anything changed; that function must be called with r.mu held. integration is the affected
 // integration's ID, or "" for another record. err is set if the record cannot be read.
-func (r *Registry) decodeChange(bucket string, c journal.Change) (apply func() bool, integration string, err error) {
+func (r *Registry) decodeChange(bucket string, c stream.Change) (apply func() bool, integration string, err error) {
 	if id, ok := strings.CutPrefix(c.Key, mappingPrefix); ok && bucket == configBucket {
 		if c.Deleted {
 			return func() bool { return r.index.dropMapping(id) }, "", nil

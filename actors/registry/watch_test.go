@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -59,7 +60,7 @@ func TestOpenFails(t *testing.T) {
 // stuck never delivers its initial values.
 type stuck struct{ registry.Bucket }
 
-func (stuck) Watch(ctx context.Context, _ func(journal.Change), _ func()) error {
+func (stuck) Watch(ctx context.Context, _ func(stream.Change), _ func()) error {
 	<-ctx.Done()
 	return ctx.Err()
 }

@@ -8,7 +8,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // Placement assigns shards to nodes.
@@ -33,10 +34,10 @@ type Directory struct {
 
 // Entry is the state of one shard on this node. Only that shard writes it. It is zero unless this node owns the shard.
 type Entry struct {
-	Commands atomic.Pointer[Address]       // the shard's actor, until the handover begins
-	Mail     atomic.Pointer[actor.PID]     // the shard's actor, until the handover ends
-	Queue    atomic.Pointer[journal.Shard] // the shard's work, until the handover ends
-	Offered  atomic.Int64                  // the number of deliveries in its Offers
+	Commands atomic.Pointer[Address]      // the shard's actor, until the handover begins
+	Mail     atomic.Pointer[actor.PID]    // the shard's actor, until the handover ends
+	Queue    atomic.Pointer[shards.Shard] // the shard's work, until the handover ends
+	Offered  atomic.Int64                 // the number of deliveries in its Offers
 }
 
 // Address is where a shard takes commands.
@@ -126,11 +127,11 @@ func (d *Directory) Unrouted() (oldest []*event.Event) {
 
 // Scheduled counts the scheduled deliveries in this node's shards, without asking the log. If ids is not nil, it counts only
 // the deliveries to these integrations.
-func (d *Directory) Scheduled(ids []string) map[string]journal.HeldCount {
-	counts := map[string]journal.HeldCount{}
+func (d *Directory) Scheduled(ids []string) map[string]scheduled.Count {
+	counts := map[string]scheduled.Count{}
 	for i := range d.entries {
 		if queue := d.entries[i].Queue.Load(); queue != nil {
-			queue.HeldCounts(counts, ids)
+			queue.ScheduledCounts(counts, ids)
 		}
 	}
 	return counts

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// Lease is a node's right to act for a shard. *journal.Lease implements it, and documents the methods.
+// Lease is a node's right to act for a shard. *lease.Lease implements it, and documents the methods.
 type Lease interface {
 	Valid() bool
 	Lost() bool

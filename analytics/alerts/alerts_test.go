@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // world is a test environment for evaluators: a log, a book of deliveries and a clock that the test advances.
@@ -24,7 +25,7 @@ type world struct {
 	t       *testing.T
 	now     time.Time
 	book    *live.Book
-	bucket  *journal.Bucket
+	bucket  *buckets.Bucket
 	pairs   []analytics.BurnPair
 	broken  error  // returned by Burn
 	refused error  // returned by Publish

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 const (
@@ -64,7 +64,7 @@ func (f Fault) String() string {
 
 // Vitals is what a node has measured about itself.
 type Vitals struct {
-	journal.Vitals
+	nodehealth.Vitals
 	Damaged error
 	Lapsed  time.Duration // how long its leases have been expired
 	Vendors error         // why it cannot reach vendors that another node reaches

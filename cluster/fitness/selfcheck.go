@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 // Config configures a SelfCheck. Its functions must not wait for the disk or for the log.
@@ -22,10 +22,10 @@ type Config struct {
 	Cores   int             // the configured number of core nodes; 0 if this node is not one
 	Gossip  *cluster.Gossip // nil on a single node, which needs only Judge, Measure and Logger
 	Judge   *Judge
-	Measure func() Vitals           // leaves Lapsed to the SelfCheck
-	Renewed func() bool             // reports whether the node's leases are valid
-	Exclude func(journal.Exclusion) // called at each step
-	Changed func(Verdict)           // called after a new verdict has been announced
+	Measure func() Vitals              // leaves Lapsed to the SelfCheck
+	Renewed func() bool                // reports whether the node's leases are valid
+	Exclude func(nodehealth.Exclusion) // called at each step
+	Changed func(Verdict)              // called after a new verdict has been announced
 	Logger  zerolog.Logger
 }
 
@@ -124,7 +124,7 @@ func (sc *SelfCheck) describe(witnesses []cluster.Member, routes []string) *Clus
 	return c
 }
 
-func exclusion(c *Cluster, own State) (e journal.Exclusion) {
+func exclusion(c *Cluster, own State) (e nodehealth.Exclusion) {
 	add := func(name string, unfit, cutOff bool) {
 		if unfit {
 			e.Unfit = append(e.Unfit, name)

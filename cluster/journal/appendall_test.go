@@ -162,7 +162,7 @@ func TestAppendAllMakesRoom(t *testing.T) {
 		for range 60 {
 			mustAppendAll(t, j, []*event.Event{largeEvent(j, 0), largeEvent(j, 0), largeEvent(j, 0)})
 		}
-		if s := stream(t, j, "EV"); s.LastSeq != 180 || s.FirstSeq == 1 {
+		if s := streamStatus(t, j, "EV"); s.LastSeq != 180 || s.FirstSeq == 1 {
 			t.Errorf("the stream is %+v, want the newest of 180 events", s)
 		}
 	}, smallEventLog, func(c *journal.Config) { c.EventBytes = 1_000_000 })

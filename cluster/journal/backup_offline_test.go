@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
 )
 
 func TestBackupOfAnUnusedLog(t *testing.T) {
@@ -15,7 +16,7 @@ func TestBackupOfAnUnusedLog(t *testing.T) {
 	mustAppend(t, j, newEvent("a:b"))
 	exact := folder{}
 	must(t, j.BackupUnused(t.Context(), exact.create, nil))
-	if m, err := journal.ParseManifest(exact[journal.ManifestFile].Bytes()); err != nil || m.Online {
+	if m, err := backup.ParseManifest(exact[backup.ManifestFile].Bytes()); err != nil || m.Online {
 		t.Errorf("online: %t, %v", m.Online, err)
 	}
 	late := folder{}
@@ -23,7 +24,7 @@ func TestBackupOfAnUnusedLog(t *testing.T) {
 		mustAppend(t, j, newEvent("a:b"))
 		return late.create(file)
 	}, nil)
-	if err == nil || !strings.Contains(err.Error(), "stop all nodes") || late[journal.ManifestFile] != nil {
+	if err == nil || !strings.Contains(err.Error(), "stop all nodes") || late[backup.ManifestFile] != nil {
 		t.Errorf("a backup of a log that is in use: %v", err)
 	}
 }

@@ -20,6 +20,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -97,7 +99,7 @@ func populate(tb testing.TB, j *journal.Journal) (u sampleLog) {
 			break // leave it unacknowledged
 		}
 		delivery := newDelivery(e.Event.Seq, "crm")
-		must(tb, j.Enqueue(tb.Context(), delivery))
+		must(tb, j.Work.Enqueue(tb.Context(), delivery))
 		e.Ack()
 		u.waits = delivery.ID
 	}
@@ -164,9 +166,9 @@ func TestRestoreReproducesTheLog(t *testing.T) {
 	u := populate(t, old)
 	mustClaim(t, old, "0")
 	epoch := old.Epoch()
-	stopped := func(dir string) (backup folder, err error) {
-		backup = folder{}
-		return backup, journal.BackupStopped(t.Context(), dir, logger(t), backup.create, nil)
+	stopped := func(dir string) (saved folder, err error) {
+		saved = folder{}
+		return saved, journal.BackupStopped(t.Context(), dir, logger(t), saved.create, nil)
 	}
 	dir := status(t, old).Store
 	if _, err := stopped(dir); !errors.Is(err, journal.ErrLocked) {
@@ -177,18 +179,18 @@ func TestRestoreReproducesTheLog(t *testing.T) {
 	}
 	streams := status(t, old).Streams
 	closeJournal(t, old)
-	backup, err := stopped(dir)
+	saved, err := stopped(dir)
 	must(t, err)
 	for _, s := range streams {
-		if backup[s.Name+".snapshot"] == nil && s.Name != "KV_shards" {
+		if saved[s.Name+".snapshot"] == nil && s.Name != "KV_shards" {
 			t.Errorf("the backup lacks %s", s.Name)
 		}
 	}
 
 	cfg := journal.Config{Dir: filepath.Join(t.TempDir(), "log"), Logger: logger(t)}
-	var told []journal.Progress
-	must(t, backup.restore(t, cfg, func(r *journal.Restore) { r.Told = func(p journal.Progress) { told = append(told, p) } }))
-	if last := told[len(told)-1]; !last.Done || last.File != "KV_secrets.snapshot" || last.Bytes != int64(backup[last.File].Len()) {
+	var told []backup.Progress
+	must(t, saved.restore(t, cfg, func(r *journal.Restore) { r.Told = func(p backup.Progress) { told = append(told, p) } }))
+	if last := told[len(told)-1]; !last.Done || last.File != "KV_secrets.snapshot" || last.Bytes != int64(saved[last.File].Len()) {
 		t.Errorf("the last progress report is %+v", last)
 	}
 	j := openWith(t, cfg)
@@ -202,11 +204,11 @@ func TestRestoreReproducesTheLog(t *testing.T) {
 	if l := mustClaim(t, j, "0"); l.Epoch != 1 {
 		t.Errorf("a lease of the old log was restored: the next epoch is %d", l.Epoch)
 	}
-	if err := backup.restore(t, cfg); !errors.Is(err, journal.ErrLocked) {
+	if err := saved.restore(t, cfg); !errors.Is(err, journal.ErrLocked) {
 		t.Errorf("restoring into an open log: %v", err)
 	}
 	closeJournal(t, j)
-	if err := backup.restore(t, cfg); !errors.Is(err, journal.ErrNotEmpty) || !strings.Contains(err.Error(), "empty data folder") {
+	if err := saved.restore(t, cfg); !errors.Is(err, journal.ErrNotEmpty) || !strings.Contains(err.Error(), "empty data folder") {
 		t.Errorf("restoring over a log: %v", err)
 	}
 	j = openWith(t, cfg)
@@ -227,9 +229,9 @@ func TestRestoreOfOnlineBackupStartsNewEpoch(t *testing.T) {
 			if !empty {
 				u = populate(t, old)
 			}
-			backup := backUp(t, old, true)
+			saved := backUp(t, old, true)
 			cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
-			must(t, backup.restore(t, cfg))
+			must(t, saved.restore(t, cfg))
 			j := openWith(t, cfg)
 			if j.Epoch() == old.Epoch() || j.Epoch() == "" {
 				t.Errorf("the epoch is %q, was %q", j.Epoch(), old.Epoch())
@@ -254,34 +256,34 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	populate(t, j)
-	backup := backUp(t, j, false)
+	saved := backUp(t, j, false)
 	manifest := func(change func(m map[string]any)) []byte {
 		var m map[string]any
-		must(t, json.Unmarshal(backup[journal.ManifestFile].Bytes(), &m))
+		must(t, json.Unmarshal(saved[backup.ManifestFile].Bytes(), &m))
 		change(m)
 		data, err := json.Marshal(m)
 		must(t, err)
 		return data
 	}
-	damaged := bytes.Clone(backup["EV.snapshot"].Bytes())
+	damaged := bytes.Clone(saved["EV.snapshot"].Bytes())
 	damaged[len(damaged)/2] ^= 1
 	for name, c := range map[string]struct {
 		from folder
 		kind error
 		says string
 	}{
-		"nothing":   {folder{}, journal.ErrForeign, journal.ManifestFile},
-		"partial":   {backup.without(journal.ManifestFile), journal.ErrForeign, journal.ManifestFile},
-		"a file":    {backup.without("DL.snapshot"), journal.ErrForeign, "DL.snapshot"},
-		"damaged":   {backup.with("EV.snapshot", damaged), journal.ErrForeign, "EV.snapshot"},
-		"cut short": {backup.with("EV.snapshot", damaged[:100]), journal.ErrForeign, "100 bytes"},
-		"no JSON":   {backup.with(journal.ManifestFile, []byte("x")), journal.ErrForeign, "manifest.json"},
-		"newer":     {backup.with(journal.ManifestFile, []byte(`{"format":3,"streams":"elsewhere"}`)), journal.ErrNewer, "format 3"},
-		"no stream": {backup.with(journal.ManifestFile, manifest(func(m map[string]any) { m["streams"] = m["streams"].([]any)[1:] })), journal.ErrForeign, `"KV_seen"`},
-		"twice": {backup.with(journal.ManifestFile, manifest(func(m map[string]any) {
+		"nothing":   {folder{}, journal.ErrForeign, backup.ManifestFile},
+		"partial":   {saved.without(backup.ManifestFile), journal.ErrForeign, backup.ManifestFile},
+		"a file":    {saved.without("DL.snapshot"), journal.ErrForeign, "DL.snapshot"},
+		"damaged":   {saved.with("EV.snapshot", damaged), journal.ErrForeign, "EV.snapshot"},
+		"cut short": {saved.with("EV.snapshot", damaged[:100]), journal.ErrForeign, "100 bytes"},
+		"no JSON":   {saved.with(backup.ManifestFile, []byte("x")), journal.ErrForeign, "manifest.json"},
+		"newer":     {saved.with(backup.ManifestFile, []byte(`{"format":3,"streams":"elsewhere"}`)), journal.ErrNewer, "format 3"},
+		"no stream": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) { m["streams"] = m["streams"].([]any)[1:] })), journal.ErrForeign, `"KV_seen"`},
+		"twice": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) {
 			m["streams"] = append(m["streams"].([]any), m["streams"].([]any)[0])
 		})), journal.ErrForeign, `"KV_seen"`},
-		"no epoch": {backup.with(journal.ManifestFile, manifest(func(m map[string]any) { delete(m, "epoch") })), journal.ErrForeign, "epoch"},
+		"no epoch": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) { delete(m, "epoch") })), journal.ErrForeign, "epoch"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -295,8 +297,8 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 			}
 		})
 	}
-	var count *journal.ShardCountError
-	if err := backup.restore(t, journal.Config{Dir: t.TempDir(), Shards: 4, Logger: logger(t)}); !errors.As(err, &count) || count.Stored != 8 {
+	var count *logerr.ShardCountError
+	if err := saved.restore(t, journal.Config{Dir: t.TempDir(), Shards: 4, Logger: logger(t)}); !errors.As(err, &count) || count.Stored != 8 {
 		t.Errorf("another number of shards: %v", err)
 	}
 }
@@ -306,32 +308,32 @@ func TestInterruptedRestore(t *testing.T) {
 	t.Parallel()
 	old := open(t)
 	u := populate(t, old)
-	backup := backUp(t, old, false)
+	saved := backUp(t, old, false)
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
 	reads := 0
 	broken := errors.New("broken")
-	err := backup.restore(t, cfg, func(r *journal.Restore) {
+	err := saved.restore(t, cfg, func(r *journal.Restore) {
 		r.Open = func(file string) (io.ReadCloser, error) {
 			if file == "DL.snapshot" {
 				if reads++; reads == 2 { // the first read verifies the checksum
 					return nil, broken
 				}
 			}
-			return backup.open(file)
+			return saved.open(file)
 		}
 	})
 	if !errors.Is(err, broken) {
 		t.Fatalf("%v, want what the file says", err)
 	}
 	refused(t, cfg, journal.ErrRestoring, "run it again")
-	err = backup.restore(t, cfg, func(r *journal.Restore) {
+	err = saved.restore(t, cfg, func(r *journal.Restore) {
 		r.Finish = func(context.Context, *journal.Journal) error { return broken }
 	})
 	if !errors.Is(err, broken) {
 		t.Fatalf("%v, want what Finish says", err)
 	}
 	refused(t, cfg, journal.ErrRestoring, "run it again")
-	must(t, backup.restore(t, cfg))
+	must(t, saved.restore(t, cfg))
 	u.check(t, openWith(t, cfg))
 }
 
@@ -346,7 +348,7 @@ func TestBackupThatCannotBeWritten(t *testing.T) {
 	j := open(t)
 	u := populate(t, j)
 	broken := errors.New("no space left on device")
-	for _, file := range []string{"EV.snapshot", journal.ManifestFile} {
+	for _, file := range []string{"EV.snapshot", backup.ManifestFile} {
 		for name, fail := range map[string]func() (io.Writer, error){
 			"created": func() (io.Writer, error) { return nil, broken },
 			"written": func() (io.Writer, error) { return failingWriter{broken}, nil },
@@ -358,8 +360,8 @@ func TestBackupThatCannotBeWritten(t *testing.T) {
 				}
 				return f.create(name)
 			}, nil)
-			if !errors.Is(err, broken) || f[journal.ManifestFile] != nil {
-				t.Errorf("%s cannot be %s: %v, with a manifest: %t", file, name, err, f[journal.ManifestFile] != nil)
+			if !errors.Is(err, broken) || f[backup.ManifestFile] != nil {
+				t.Errorf("%s cannot be %s: %v, with a manifest: %t", file, name, err, f[backup.ManifestFile] != nil)
 			}
 		}
 	}
@@ -374,7 +376,7 @@ func TestClusterRestoreFromSingleNode(t *testing.T) {
 	old := open(t)
 	u := populate(t, old)
 	epoch := old.Epoch()
-	backup := backUp(t, old, false)
+	saved := backUp(t, old, false)
 	closeJournal(t, old)
 
 	n := newTrio(t)
@@ -386,7 +388,7 @@ func TestClusterRestoreFromSingleNode(t *testing.T) {
 	waiting.Go(func() { n.start(1) })
 	waiting.Go(func() { n.start(2) })
 	finished := false
-	must(t, backup.restore(t, n.cfgs[0], func(r *journal.Restore) {
+	must(t, saved.restore(t, n.cfgs[0], func(r *journal.Restore) {
 		r.Finish = func(ctx context.Context, j *journal.Journal) error {
 			finished = n.nodes[1] == nil && n.nodes[2] == nil
 			shared, err := j.KV(ctx, "wedsync")
@@ -410,11 +412,11 @@ func TestClusterRestoreFromSingleNode(t *testing.T) {
 	u.check(t, n.nodes[2])
 	next := expectLive(t, n.nodes[1], "new:one")
 	next(mustAppend(t, n.nodes[0], newEvent("new:one")).Seq, 0)
-	if err := backup.restore(t, n.cfgs[0]); !errors.Is(err, journal.ErrLocked) {
+	if err := saved.restore(t, n.cfgs[0]); !errors.Is(err, journal.ErrLocked) {
 		t.Errorf("restoring beside a node that runs: %v", err)
 	}
 	edgeConfig := n.edgeConfig()
-	if err := backup.restore(t, edgeConfig); !errors.Is(err, journal.ErrNotEmpty) {
+	if err := saved.restore(t, edgeConfig); !errors.Is(err, journal.ErrNotEmpty) {
 		t.Errorf("restoring into a cluster that runs: %v", err)
 	}
 
@@ -442,7 +444,7 @@ func TestClusterRestoreWaitsForAllNodes(t *testing.T) {
 	t.Parallel()
 	old := open(t)
 	u := populate(t, old)
-	backup := backUp(t, old, false)
+	saved := backUp(t, old, false)
 
 	// First let the nodes form a cluster without creating a log.
 	n := newTrio(t)
@@ -479,7 +481,7 @@ func TestClusterRestoreWaitsForAllNodes(t *testing.T) {
 			missed.Do(func() { waiting.Go(func() { n.start(2) }) })
 		}
 	}))
-	must(t, backup.restore(t, n.cfgs[0]))
+	must(t, saved.restore(t, n.cfgs[0]))
 	n.start(0)
 	waiting.Wait()
 	if !t.Failed() {

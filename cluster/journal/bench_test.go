@@ -96,7 +96,7 @@ func BenchmarkDeliver(b *testing.B) {
 				if i > int64(b.N) {
 					return
 				}
-				if err := j.Enqueue(b.Context(), newDelivery(uint64(i), fmt.Sprintf("int%d", i%integrations))); err != nil {
+				if err := j.Work.Enqueue(b.Context(), newDelivery(uint64(i), fmt.Sprintf("int%d", i%integrations))); err != nil {
 					b.Error(err)
 				}
 			}

@@ -11,10 +11,12 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func bucket(t *testing.T, j *journal.Journal, name string) *journal.Bucket {
+func bucket(t *testing.T, j *journal.Journal, name string) *buckets.Bucket {
 	t.Helper()
 	b, err := j.KV(t.Context(), name)
 	if err != nil {
@@ -88,9 +90,9 @@ func TestWatch(t *testing.T) {
 			t.Fatal(err)
 		}
 		ctx, cancel := context.WithCancel(t.Context())
-		changes, ready, ended := make(chan journal.Change, 1000), make(chan int, 2), make(chan error, 1)
+		changes, ready, ended := make(chan stream.Change, 1000), make(chan int, 2), make(chan error, 1)
 		go func() {
-			ended <- b.Watch(ctx, func(c journal.Change) { changes <- c }, func() { ready <- len(changes) })
+			ended <- b.Watch(ctx, func(c stream.Change) { changes <- c }, func() { ready <- len(changes) })
 		}()
 		values := map[string]string{}
 		for range receive(t, ready) {
@@ -134,9 +136,9 @@ func TestWatchKeys(t *testing.T) {
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	changes, ready, ended := make(chan journal.Change, 10), make(chan int, 1), make(chan error, 1)
+	changes, ready, ended := make(chan stream.Change, 10), make(chan int, 1), make(chan error, 1)
 	go func() {
-		ended <- b.WatchKeys(ctx, "key.*", func(c journal.Change) { changes <- c }, func() { ready <- len(changes) })
+		ended <- b.WatchKeys(ctx, "key.*", func(c stream.Change) { changes <- c }, func() { ready <- len(changes) })
 	}()
 	if n := receive(t, ready); n != 1 {
 		t.Errorf("it begins with %d values, want one", n)
@@ -196,7 +198,7 @@ func TestOpenDropsOldBucketRevisions(t *testing.T) {
 	if v, err := bucket(t, j, "config").Get(t.Context(), "integration.mail"); err != nil || string(v.Data) != "cleo@example.com" {
 		t.Errorf("it is %+v, %v", v, err)
 	}
-	if s := stream(t, j, "KV_config"); s.Messages != 2 { // one value and one delete marker
+	if s := streamStatus(t, j, "KV_config"); s.Messages != 2 { // one value and one delete marker
 		t.Errorf("there are %d messages, want 2", s.Messages)
 	}
 }
@@ -231,7 +233,7 @@ func checkDeleteFreesSpace(t *testing.T, j *journal.Journal) {
 	}
 }
 
-func awaitDeleted(t *testing.T, b *journal.Bucket, key string) {
+func awaitDeleted(t *testing.T, b *buckets.Bucket, key string) {
 	t.Helper()
 	testkit.Eventually(t, key+" to be deleted", func() (string, bool) {
 		v, err := b.Get(t.Context(), key)

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -93,7 +94,7 @@ func (n *trio) leader() int {
 	leader := -1
 	testkit.Eventually(n.tb, "a leader", func() (string, bool) {
 		nodes, err := n.nodes[0].CoreNodes(n.tb.Context())
-		leader = slices.IndexFunc(nodes, func(c journal.CoreNode) bool { return c.Leader })
+		leader = slices.IndexFunc(nodes, func(c nodehealth.CoreNode) bool { return c.Leader })
 		return fmt.Sprintf("%+v, error %v", nodes, err), err == nil && leader >= 0
 	})
 	return leader

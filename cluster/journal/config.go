@@ -16,8 +16,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -55,7 +55,7 @@ type Config struct {
 	MaxStore    int64
 	EventAge    time.Duration // how long routed events are kept if there is room; default 72 h
 	EventBytes  int64         // default 8 GiB
-	WorkBytes   int64         // pending deliveries, including held and parked ones; default 4 GiB
+	WorkBytes   int64         // pending deliveries, including scheduled and parked ones; default 4 GiB
 	RecordBytes int64         // default 10 GiB
 	DeadBytes   int64         // default 1 GiB
 	SeenBytes   int64         // webhook ids, kept for eight days; one webhook per second needs 100 MiB; default 2 GiB
@@ -127,8 +127,8 @@ func (c Config) Validate() error {
 	if c.Replicas < 1 || c.Replicas > 5 {
 		bad("Replicas is %d; it must be between 1 and 5", c.Replicas)
 	}
-	if c.Shards < 0 || c.Shards > MaxShards {
-		bad("Shards is %d; it must be between 1 and %d", c.Shards, MaxShards)
+	if c.Shards < 0 || c.Shards > layout.MaxShards {
+		bad("Shards is %d; it must be between 1 and %d", c.Shards, layout.MaxShards)
 	}
 	if c.EventAge < layout.DedupWindow {
 		bad("EventAge is %v; it must be at least %v, the deduplication window for events", c.EventAge, layout.DedupWindow)
@@ -208,9 +208,6 @@ func (c Config) servers() string {
 	}
 	return redact(c.URL)
 }
-
-// MaxShards is the maximum number of shards in a log.
-const MaxShards = layout.MaxShards
 
 // Cluster configures a log that is replicated across nodes. Each core node runs a NATS server and stores a
 // replica of every stream. Edge nodes connect to the core nodes' servers.

@@ -39,7 +39,7 @@ func child(dir string) int {
 				ev := newEvent("crash:" + strconv.Itoa(caller))
 				a, err := j.Append(context.Background(), ev)
 				if err == nil {
-					err = j.Enqueue(context.Background(), newDelivery(a.Seq, "crm"), newHeld(a.Seq, "crm", "held", time.UnixMilli(1)))
+					err = j.Work.Enqueue(context.Background(), newDelivery(a.Seq, "crm"), newScheduled(a.Seq, "crm", "held", time.UnixMilli(1)))
 				}
 				if err != nil {
 					fmt.Fprintln(os.Stderr, err)
@@ -74,7 +74,7 @@ func TestCrashLosesNoAcknowledgedWrite(t *testing.T) {
 	work := map[uint64]int{}
 	s := mustShard(t, j, j.ShardOf("crm"))
 	release(t, s, time.Now())
-	for _, w := range deliveries(t, s, int(stream(t, j, "DL").Messages)) {
+	for _, w := range deliveries(t, s, int(streamStatus(t, j, "DL").Messages)) {
 		work[w.Delivery.EventSeq]++
 	}
 	for seq := range acknowledged {
@@ -82,7 +82,7 @@ func TestCrashLosesNoAcknowledgedWrite(t *testing.T) {
 			t.Fatalf("of event %d two deliveries were acknowledged, one of them held, and %d are there", seq, work[seq])
 		}
 	}
-	t.Logf("%d acknowledged, %d stored", len(acknowledged), stream(t, j, "EV").Messages)
+	t.Logf("%d acknowledged, %d stored", len(acknowledged), streamStatus(t, j, "EV").Messages)
 }
 
 // killChild kills a child process in mid-write after count acknowledgements, and records the acknowledged

@@ -33,7 +33,7 @@ func BenchmarkVerify(b *testing.B) {
 		must(b, err)
 	}
 	nc.Close()
-	b.SetBytes(int64(stream(b, j, "REC").Bytes))
+	b.SetBytes(int64(streamStatus(b, j, "REC").Bytes))
 	closeJournal(b, j)
 	dir, err := datadir.Open(cfg.Dir)
 	must(b, err)

@@ -4,5 +4,5 @@ import "context"
 
 // VerifyStream verifies this node's files of a stream.
 func (j *Journal) VerifyStream(ctx context.Context, name string) error {
-	return j.checker.VerifyStream(ctx, name)
+	return j.Integrity.VerifyStream(ctx, name)
 }

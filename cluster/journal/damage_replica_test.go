@@ -45,8 +45,8 @@ func TestClusterReplacesADamagedReplica(t *testing.T) {
 	n.start(bad)
 	n.awaitWhole()
 	kept := globIn(t, dir, "damaged-*")
-	if len(kept) != 1 || !strings.Contains(n.nodes[bad].DamageTrouble(), kept[0]) {
-		t.Fatalf("the node has set %v aside, and reports %q", kept, n.nodes[bad].DamageTrouble())
+	if len(kept) != 1 || !strings.Contains(n.nodes[bad].Integrity.DamageTrouble(), kept[0]) {
+		t.Fatalf("the node has set %v aside, and reports %q", kept, n.nodes[bad].Integrity.DamageTrouble())
 	}
 	if !bytes.Contains(contentOf(t, kept[0], strings.TrimPrefix(sampleBlock, "log")), []byte("data of w00")) {
 		t.Error("the damaged file was not kept")

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -152,11 +153,11 @@ func TestDamagedSingleNodeStartsOnlyAfterASalvage(t *testing.T) {
 			if gaps, err := j.Gaps(t.Context()); len(gaps) != 1 {
 				t.Errorf("the gaps are %v, %v; want one", gaps, err)
 			}
-			if trouble := j.DamageTrouble(); !strings.Contains(trouble, s.Folder) {
+			if trouble := j.Integrity.DamageTrouble(); !strings.Contains(trouble, s.Folder) {
 				t.Errorf("the trouble %q does not name %s", trouble, s.Folder)
 			}
 			must(t, os.RemoveAll(s.Folder))
-			if trouble := j.DamageTrouble(); trouble != "" {
+			if trouble := j.Integrity.DamageTrouble(); trouble != "" {
 				t.Errorf("without the folder, the trouble is %q", trouble)
 			}
 		})
@@ -199,7 +200,7 @@ func TestInterruptedSalvageMustBeRepeated(t *testing.T) {
 			expectDamaged(t, cfg, "has not finished", "affects weddings", "wedsync log salvage")
 			expectError(t, journal.BackupStopped(t.Context(), cfg.Dir, cfg.Logger, folder{}.create, nil), journal.ErrDamaged)
 
-			var gaps []journal.Gap
+			var gaps []layout.Gap
 			s, err := journal.SalvageWith(t.Context(), cfg, func(ctx context.Context, j *journal.Journal) (err error) {
 				gaps, err = j.Gaps(ctx)
 				return err
@@ -248,7 +249,7 @@ func TestWeddingThatIsDamagedWhileRunningIsAnError(t *testing.T) {
 			expectError(t, err, journal.ErrNotFound)
 			saveWedding(t, j, "new", "data", 0)
 			awaitDamaged(t, j)
-			if trouble := j.DamageTrouble(); !strings.Contains(trouble, `"w05"`) || !strings.Contains(trouble, "1.blk") {
+			if trouble := j.Integrity.DamageTrouble(); !strings.Contains(trouble, `"w05"`) || !strings.Contains(trouble, "1.blk") {
 				t.Errorf("the trouble %q does not name the wedding and the file", trouble)
 			}
 			expectError(t, j.Backup(t.Context(), true, folder{}.create, nil), journal.ErrDamaged)
@@ -263,7 +264,7 @@ func TestWeddingThatIsDamagedWhileRunningIsAnError(t *testing.T) {
 
 func awaitDamaged(t *testing.T, j *journal.Journal) {
 	t.Helper()
-	testkit.EventuallyEqual(t, "confirmed damage", true, func() bool { return j.Damaged() != nil })
+	testkit.EventuallyEqual(t, "confirmed damage", true, func() bool { return j.Integrity.Damaged() != nil })
 }
 
 func TestBackupFindsDamage(t *testing.T) {
@@ -275,7 +276,7 @@ func TestBackupFindsDamage(t *testing.T) {
 			j := openWith(t, cfg)
 			fault.apply(t, cfg.Dir)
 			expectError(t, j.Backup(t.Context(), true, folder{}.create, nil), journal.ErrDamaged, "affects weddings")
-			expectError(t, j.Damaged(), journal.ErrDamaged)
+			expectError(t, j.Integrity.Damaged(), journal.ErrDamaged)
 		})
 	}
 }

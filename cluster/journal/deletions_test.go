@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -37,14 +39,14 @@ func expireDeletions(t *testing.T, j *journal.Journal) int {
 	t.Helper()
 	count := func() int {
 		var keys int
-		_, err := journal.Listed(t.Context(), func(ctx context.Context, _ func(journal.Change), ready func()) error {
-			return bucket(t, j, "config").Watch(ctx, func(journal.Change) { keys++ }, ready)
+		_, err := buckets.Listed(t.Context(), func(ctx context.Context, _ func(stream.Change), ready func()) error {
+			return bucket(t, j, "config").Watch(ctx, func(stream.Change) { keys++ }, ready)
 		})
 		must(t, err)
 		return keys
 	}
 	before := count()
-	must(t, j.ExpireDeletions(t.Context(), time.Now()))
+	must(t, j.Buckets.ExpireDeletions(t.Context(), time.Now()))
 	return before - count()
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 )
 
 // joinAll combines all deliveries. Joined fails until failures is used up.
@@ -48,13 +49,13 @@ func TestDigestIsStoredOnce(t *testing.T) {
 	s := mustShard(t, j, j.ShardOf("crm"))
 	due := time.UnixMilli(1812862800000)
 	for seq := range uint64(3) {
-		d := newHeld(seq+1, "crm", "", due)
+		d := newScheduled(seq+1, "crm", "", due)
 		d.Digest = []uint64{seq + 1}
-		enqueue(t, j, d, newHeld(seq+1, "crm", "apart", due))
+		enqueue(t, j, d, newScheduled(seq+1, "crm", "apart", due))
 	}
-	others := newHeld(9, "crm", "", due)
+	others := newScheduled(9, "crm", "", due)
 	others.WeddingID, others.Digest = "another", []uint64{9}
-	if until := heldUntil(t, j, others); !until.Equal(due) {
+	if until := scheduledUntil(t, j, others); !until.Equal(due) {
 		t.Errorf("another wedding's digest is open until %v", until)
 	}
 	g := &joinAll{failures: 1}
@@ -83,8 +84,8 @@ func TestDigestEndsWithItsNewestEvent(t *testing.T) {
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("crm"))
 	due := time.UnixMilli(1812862800000)
-	for _, seq := range []uint64{2, 3, 1} { // the first was sent alone, and is held when it is routed again
-		d := newHeld(seq, "crm", "", due)
+	for _, seq := range []uint64{2, 3, 1} { // the first was sent alone, and is scheduled when it is routed again
+		d := newScheduled(seq, "crm", "", due)
 		d.Digest = []uint64{seq}
 		enqueue(t, j, d)
 	}
@@ -101,7 +102,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 	t.Parallel()
 	due := time.UnixMilli(1812862800000)
 	gathered := func(seq uint64) *event.Delivery {
-		d := newHeld(seq, "crm", "", due)
+		d := newScheduled(seq, "crm", "", due)
 		d.Digest = []uint64{seq}
 		return d
 	}
@@ -143,7 +144,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 				t.Errorf("got digests %q", got)
 			}
 			expectNothing(t, s.nextEntries)
-			if n := stream(t, j, "DL").Messages; n != 2 {
+			if n := streamStatus(t, j, "DL").Messages; n != 2 {
 				t.Errorf("%d deliveries are stored, want 2", n)
 			}
 		})
@@ -151,14 +152,14 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 }
 
 // A digest that was opened while the clock ran ahead is released early, with the entries added since, and after
-// the deliveries held before it.
+// the deliveries scheduled before it.
 func TestDigestOpenedWithAFastClock(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("crm"))
 	now := time.UnixMilli(1812862800000).UTC()
 	gathered := func(seq uint64, recipient string, window time.Duration, due time.Time) *event.Delivery {
-		d := newHeld(seq, "crm", recipient, due)
+		d := newScheduled(seq, "crm", recipient, due)
 		d.Digest, d.Window = []uint64{seq}, event.Duration(window)
 		return d
 	}
@@ -187,8 +188,8 @@ func TestLargeDigestIsSplit(t *testing.T) {
 	s := mustShard(t, j, j.ShardOf("crm"))
 	due := time.UnixMilli(1812862800000)
 	var all []*event.Delivery
-	for seq := range uint64(2*journal.MaxJoined + 1) {
-		d := newHeld(seq+1, "crm", "", due)
+	for seq := range uint64(2*scheduled.DigestSize + 1) {
+		d := newScheduled(seq+1, "crm", "", due)
 		d.Digest = []uint64{seq + 1}
 		all = append(all, d)
 	}
@@ -198,7 +199,7 @@ func TestLargeDigestIsSplit(t *testing.T) {
 	}
 	next := uint64(1)
 	for i, w := range deliveries(t, s, 3) {
-		if n := len(w.Delivery.Digest); n != journal.MaxJoined && i < 2 || i == 2 && n != 1 {
+		if n := len(w.Delivery.Digest); n != scheduled.DigestSize && i < 2 || i == 2 && n != 1 {
 			t.Errorf("digest %d has %d entries", i, n)
 		}
 		for _, seq := range w.Delivery.Digest {
@@ -216,10 +217,10 @@ func TestRepeatedDigestMemberIsReleased(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("crm"))
-	d := newHeld(7, "crm", "", evening)
+	d := newScheduled(7, "crm", "", evening)
 	d.Digest, d.Sequenced = []uint64{7}, true
 	for _, id := range []string{"first", "repeat"} {
-		if _, err := j.Queue("crm").Append(t.Context(), id, []*event.Delivery{d}); err != nil {
+		if _, err := j.Work.Queue("crm").Append(t.Context(), id, []*event.Delivery{d}); err != nil {
 			t.Fatal(err)
 		}
 		release(t, s, evening)

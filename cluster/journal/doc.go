@@ -1,4 +1,4 @@
-// Package journal implements the log, wedsync's only durable store. The log contains events, the work queue, held
+// Package journal implements the log, wedsync's only durable store. The log contains events, the work queue, scheduled
 // deliveries, dead letters, records for analytics, weddings, configuration and leases. It runs NATS JetStream in the
 // process, or uses external NATS servers.
 //
@@ -40,7 +40,7 @@
 //	   unread         how far this node's readers are
 //
 // The other packages in that directory import no part. Each has one mechanism, such as reading a stream (jsclient),
-// releasing held deliveries (held) or administering the core nodes (cores).
+// releasing scheduled deliveries (scheduled) or administering the core nodes (cores).
 //
 // A method of Journal has the contract, and the part has the code. A part's types are exported here as aliases, and the part
 // documents their fields and methods.
@@ -62,7 +62,7 @@
 //	DL    dl.<shard>.<integration>       the work queue; an entry is deleted when its delivery finishes
 //	      dl.copy.<event sequence>       copies of removed events that pending deliveries need
 //	      park.<shard>.<integration>     deliveries that an earlier release parked
-//	      wait.<shard>.<channel>...      held deliveries, moved to dl when they are due (package held)
+//	      wait.<shard>.<channel>...      scheduled deliveries, moved to dl when they are due (package scheduled)
 //	DEAD  dead.<integration>             dead letters, kept for 30 days
 //	REC   rec                            records, some in batches; purged once analytics has them
 //	WED   wed.<hash of the id>           the current record of each wedding (package weddingstore)

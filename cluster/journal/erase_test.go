@@ -17,6 +17,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 )
 
 // fileContaining returns a file under dir that contains text, or "".
@@ -53,11 +54,11 @@ func TestErase(t *testing.T) {
 		seqs = append(seqs, mustAppend(t, j, &first).Seq, mustAppend(t, j, newEvent("couple:updates:c1")).Seq)
 	}
 	waits, parked, stays := newDelivery(1, "crm"), newDelivery(2, "crm"), newDelivery(3, "crm")
-	held := newHeld(5, "crm", "", time.UnixMilli(1))
-	for _, d := range []*event.Delivery{waits, parked, held} {
+	scheduled := newScheduled(5, "crm", "", time.UnixMilli(1))
+	for _, d := range []*event.Delivery{waits, parked, scheduled} {
 		d.WeddingID, d.Body = "c1", []byte(`{"text":"`+mark+`"}`)
 	}
-	if err := j.Enqueue(t.Context(), waits, stays, held); err != nil {
+	if err := j.Work.Enqueue(t.Context(), waits, stays, scheduled); err != nil {
 		t.Fatal(err)
 	}
 	if err := park(t, j, parked, newDelivery(4, "crm")); err != nil {
@@ -71,17 +72,17 @@ func TestErase(t *testing.T) {
 		}
 	}
 
-	c1 := journal.Selection{
+	c1 := eraser.Selection{
 		Event:    func(ev *event.Event) bool { return ev.WeddingID == "c1" },
 		Delivery: func(d *event.Delivery) bool { return d.WeddingID == "c1" },
 	}
-	want := journal.Erased{Events: 3, Deliveries: 3, DeadLetters: 2}
+	want := eraser.Erased{Events: 3, Deliveries: 3, DeadLetters: 2}
 	for _, only := range []bool{true, false} {
-		if got, err := j.Erase(t.Context(), c1, only); got != want || err != nil {
+		if got, err := j.Eraser.Erase(t.Context(), c1, only); got != want || err != nil {
 			t.Fatalf("Erase(only %v): %+v, %v; want %+v", only, got, err, want)
 		}
 	}
-	if got, err := j.Erase(t.Context(), c1, false); got.Sum() != 0 || err != nil {
+	if got, err := j.Eraser.Erase(t.Context(), c1, false); got.Sum() != 0 || err != nil {
 		t.Errorf("once more: %+v, %v", got, err)
 	}
 	entries, err := j.History(t.Context(), "couple:updates:c1", 0, 100)
@@ -159,7 +160,7 @@ func TestEraseFromRecordBatch(t *testing.T) {
 		recordAll(t, j, all[7:8]...)
 		recordAll(t, j, all[8:]...)
 		var told []string
-		c1 := journal.Selection{
+		c1 := eraser.Selection{
 			Event: func(*event.Event) bool { return false }, Delivery: func(*event.Delivery) bool { return false },
 			Record: func(r *event.Record) bool { return r.Delivery.WeddingID == "c1" },
 			Found: func(kind string, data []byte) {
@@ -170,7 +171,7 @@ func TestEraseFromRecordBatch(t *testing.T) {
 		}
 		for _, only := range []bool{true, false} {
 			told = nil
-			e, err := j.Erase(t.Context(), c1, only)
+			e, err := j.Eraser.Erase(t.Context(), c1, only)
 			if want := []string{"records d1", "records d4", "records d7", "records d10"}; err != nil || e.Records != 4 || !slices.Equal(told, want) {
 				t.Errorf("erased %d records, %v, and reported %q; want %q", e.Records, err, told, want)
 			}
@@ -184,7 +185,7 @@ func TestEraseFromRecordBatch(t *testing.T) {
 		if want := map[string]int{"d0": 1, "d2": 1, "d3": 1, "d5": 1, "d6": 1, "d8": 1, "d9": 1, "d11": 1}; !maps.Equal(left, want) {
 			t.Errorf("left are %v, want %v", left, want)
 		}
-		if e, err := j.Erase(t.Context(), c1, false); err != nil || e.Sum() != 0 {
+		if e, err := j.Eraser.Erase(t.Context(), c1, false); err != nil || e.Sum() != 0 {
 			t.Errorf("erasing again: %+v, %v", e, err)
 		}
 	})
@@ -207,7 +208,7 @@ func TestEraseReceiptThatPrecedesItsDelivery(t *testing.T) {
 		erased, left int
 	}{{"c1", 1, 4}, {"c2", 2, 2}, {"c3", 2, 0}} {
 		ids := map[string]bool{}
-		e, err := j.Erase(t.Context(), journal.Selection{Record: func(r *event.Record) bool {
+		e, err := j.Eraser.Erase(t.Context(), eraser.Selection{Record: func(r *event.Record) bool {
 			if d := r.Delivery; d != nil {
 				ids[d.ID] = d.WeddingID == c.wedding
 				return ids[d.ID]
@@ -246,9 +247,9 @@ func TestInterruptedRecordErasure(t *testing.T) {
 		if after == theirs {
 			ctx = cancelAfterRequests(t, math.MaxInt32-1) // the events are scanned too
 		}
-		c1 := func() journal.Selection {
+		c1 := func() eraser.Selection {
 			ids, seen := map[string]bool{}, 0
-			return journal.Selection{
+			return eraser.Selection{
 				Event: func(*event.Event) bool { return false }, Delivery: func(*event.Delivery) bool { return false },
 				Record: func(r *event.Record) bool {
 					seen++
@@ -261,7 +262,7 @@ func TestInterruptedRecordErasure(t *testing.T) {
 				},
 			}
 		}
-		e, err := j.Erase(ctx, c1(), false)
+		e, err := j.Eraser.Erase(ctx, c1(), false)
 		if (err == nil) != (after == theirs) || e.Records != after && e.Records != after+1 { // the last request may have been applied
 			t.Fatalf("interrupted after %d: %+v, %v", after, e, err)
 		}
@@ -269,7 +270,7 @@ func TestInterruptedRecordErasure(t *testing.T) {
 			t.Fatal(err)
 		}
 		j = open(t, func(c *journal.Config) { c.Dir = dir })
-		left, err := j.Erase(t.Context(), c1(), true)
+		left, err := j.Eraser.Erase(t.Context(), c1(), true)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -277,7 +278,7 @@ func TestInterruptedRecordErasure(t *testing.T) {
 		if err != nil || len(entries) != others+left.Records || left.Records > theirs-e.Records {
 			t.Errorf("interrupted after %d: %d records remain, %d of them selected, %v", after, len(entries), left.Records, err)
 		}
-		if e, err := j.Erase(t.Context(), c1(), false); e != left || err != nil {
+		if e, err := j.Eraser.Erase(t.Context(), c1(), false); e != left || err != nil {
 			t.Errorf("interrupted after %d, then erased again: %+v, %v; want %+v", after, e, err, left)
 		}
 		entries, err = j.Records(t.Context(), 0, 100, time.Second)

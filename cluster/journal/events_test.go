@@ -14,6 +14,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 )
 
@@ -79,7 +81,7 @@ func TestAppendTwiceStoresOnce(t *testing.T) {
 		if other := mustAppend(t, j, &elsewhere); other.Duplicate || other.Seq != 3 {
 			t.Errorf("with its id on another channel it is %+v, want an event of its own", other)
 		}
-		if n := stream(t, j, "EV").Messages; n != 3 {
+		if n := streamStatus(t, j, "EV").Messages; n != 3 {
 			t.Errorf("there are %d events, want 3", n)
 		}
 	})
@@ -111,7 +113,7 @@ func TestAppendRefuses(t *testing.T) {
 	if _, err := j.Append(t.Context(), huge); !errors.Is(err, journal.ErrTooLarge) {
 		t.Errorf("five megabytes: %v, want ErrTooLarge", err)
 	}
-	if n := stream(t, j, "EV").Messages; n != 0 {
+	if n := streamStatus(t, j, "EV").Messages; n != 0 {
 		t.Errorf("%d events were stored", n)
 	}
 }
@@ -321,7 +323,7 @@ func TestHistoryLast(t *testing.T) {
 func TestCancelledContexts(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	s, lease := mustShard(t, j, 1), mustClaim(t, j, journal.ShardLease(0))
+	s, lease := mustShard(t, j, 1), mustClaim(t, j, shards.ShardLease(0))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	kv, err := j.KV(t.Context(), "config")
@@ -330,12 +332,12 @@ func TestCancelledContexts(t *testing.T) {
 	}
 	for name, call := range map[string]func() error{
 		"Append":  func() error { _, err := j.Append(ctx, newEvent("a:b")); return err },
-		"Enqueue": func() error { return j.Enqueue(ctx, newDelivery(1, "crm")) },
+		"Enqueue": func() error { return j.Work.Enqueue(ctx, newDelivery(1, "crm")) },
 		"Queue.Append": func() error {
-			_, err := j.Queue("crm").Append(ctx, "", []*event.Delivery{newDelivery(1, "crm")})
+			_, err := j.Work.Queue("crm").Append(ctx, "", []*event.Delivery{newDelivery(1, "crm")})
 			return err
 		},
-		"Unpark":        func() error { return j.Unpark(ctx, 1) },
+		"Unpark":        func() error { return j.Work.Remove(ctx, 1) },
 		"Record":        func() error { return j.Record(ctx, "", newRecord("x")) },
 		"Records":       func() error { _, err := j.Records(ctx, 0, 1, time.Hour); return err },
 		"PurgeRecords":  func() error { return j.PurgeRecords(ctx, 1) },
@@ -349,19 +351,19 @@ func TestCancelledContexts(t *testing.T) {
 		"EventAt":       func() error { _, err := j.EventAt(ctx, 1); return err },
 		"NextEvents":    func() error { _, err := s.NextEvents(ctx, 1); return err },
 		"NextQueued":    func() error { _, err := s.NextQueued(ctx); return err },
-		"Queue.Read":    func() error { _, err := j.Queue("crm").Read(ctx, 0, 1); return err },
+		"Queue.Read":    func() error { _, err := j.Work.Queue("crm").Read(ctx, 0, 1); return err },
 		"Shard":         func() error { _, err := j.Shard(ctx, 0, lease); return err },
 		"Claim":         func() error { _, err := j.Leases().Claim(ctx, "1"); return err },
 		"Status":        func() error { _, err := j.Status(ctx); return err },
 		"Get":           func() error { _, err := kv.Get(ctx, "k"); return err },
 		"Put":           func() error { _, err := kv.Put(ctx, "k", nil); return err },
-		"Watch":         func() error { return kv.Watch(ctx, func(journal.Change) {}, func() {}) },
+		"Watch":         func() error { return kv.Watch(ctx, func(stream.Change) {}, func() {}) },
 	} {
 		if err := call(); !errors.Is(err, context.Canceled) {
 			t.Errorf("%s: %v, want context.Canceled", name, err)
 		}
 	}
-	if n := stream(t, j, "EV").Messages; n != 0 {
+	if n := streamStatus(t, j, "EV").Messages; n != 0 {
 		t.Errorf("%d events were stored", n)
 	}
 }
@@ -369,7 +371,7 @@ func TestCancelledContexts(t *testing.T) {
 func TestClosed(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	lease := mustClaim(t, j, journal.ShardLease(0))
+	lease := mustClaim(t, j, shards.ShardLease(0))
 	s, err := j.Shard(t.Context(), 0, lease)
 	if err != nil {
 		t.Fatal(err)
@@ -383,7 +385,7 @@ func TestClosed(t *testing.T) {
 	go func() { _, err := s.NextEvents(t.Context(), 1); waiting <- err }()
 	go func() { _, err := s.NextQueued(t.Context()); waiting <- err }()
 	go func() { _, err := j.Records(t.Context(), 0, 1, time.Hour); waiting <- err }()
-	go func() { waiting <- kv.Watch(t.Context(), func(journal.Change) {}, func() { close(ready) }) }()
+	go func() { waiting <- kv.Watch(t.Context(), func(stream.Change) {}, func() { close(ready) }) }()
 	receive(t, ready)
 	closeJournal(t, j)
 	closeJournal(t, j)
@@ -395,8 +397,8 @@ func TestClosed(t *testing.T) {
 	s.Close()
 	for name, call := range map[string]func() error{
 		"Append":      func() error { _, err := j.Append(t.Context(), newEvent("a:b")); return err },
-		"Enqueue":     func() error { return j.Enqueue(t.Context(), newDelivery(1, "crm")) },
-		"Unpark":      func() error { return j.Unpark(t.Context(), 1) },
+		"Enqueue":     func() error { return j.Work.Enqueue(t.Context(), newDelivery(1, "crm")) },
+		"Unpark":      func() error { return j.Work.Remove(t.Context(), 1) },
 		"Records":     func() error { _, err := j.Records(t.Context(), 0, 1, time.Hour); return err },
 		"DeadLetters": func() error { _, err := j.DeadLetters(t.Context(), journal.DeadQuery{}); return err },
 		"Last":        func() error { _, err := j.Last(t.Context(), "a:b"); return err },
@@ -468,7 +470,7 @@ func TestUnansweredReadsAreRetried(t *testing.T) {
 			return err
 		}},
 		{"what is held", "STREAM.INFO.DL", "stream_info_response", func() error {
-			_, err := a.HeldOn(t.Context(), "a:b")
+			_, err := a.Work.Scheduled.On(t.Context(), "a:b")
 			return err
 		}},
 	} {

@@ -54,7 +54,7 @@ func TestFullStreamsEvictOldestEntries(t *testing.T) {
 			})
 		}
 		all.Wait()
-		s := stream(t, j, tc.stream)
+		s := streamStatus(t, j, tc.stream)
 		if s.Bytes > bytes || s.Bytes < bytes/2 {
 			t.Errorf("%s: %d bytes are left of %d", part, s.Bytes, bytes)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -34,7 +35,7 @@ func TestExternalMarker(t *testing.T) {
 		t.Errorf("the epoch is %s, was %s", j.Epoch(), s.Epoch)
 	}
 	cfg.Shards = 4
-	var count *journal.ShardCountError
+	var count *logerr.ShardCountError
 	if _, err := journal.Open(t.Context(), cfg); !errors.As(err, &count) || count.Stored != 8 || count.Path != n.url() {
 		t.Errorf("another shard count: %v, want a *ShardCountError", err)
 	}
@@ -93,7 +94,7 @@ func TestExternalSubjectsTaken(t *testing.T) {
 	if _, err := n.jetStream().CreateStream(t.Context(), jetstream.StreamConfig{Name: "THEIRS", Subjects: []string{"ev.>"}}); err != nil {
 		t.Fatal(err)
 	}
-	var store *journal.StoreError
+	var store *logerr.StoreError
 	if _, err := journal.Open(t.Context(), journal.Config{URL: n.url(), Logger: logger(t)}); !errors.As(err, &store) || !strings.Contains(err.Error(), "EV") {
 		t.Errorf("%v, want a *StoreError that names the stream", err)
 	}
@@ -129,9 +130,9 @@ func TestExternalServerRestarts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stop()
-	held := mustAppend(t, j, newEvent("a:b"))
-	if e := receive(t, heard); e.Seq != held.Seq {
-		t.Fatalf("the first entry is %d, want %d", e.Seq, held.Seq)
+	scheduled := mustAppend(t, j, newEvent("a:b"))
+	if e := receive(t, heard); e.Seq != scheduled.Seq {
+		t.Fatalf("the first entry is %d, want %d", e.Seq, scheduled.Seq)
 	}
 	n.stop()
 
@@ -148,7 +149,7 @@ func TestExternalServerRestarts(t *testing.T) {
 	if _, err := j.Append(t.Context(), newEvent("a:b")); !errors.Is(err, journal.ErrUnavailable) {
 		t.Errorf("Append: %v, want ErrUnavailable", err)
 	}
-	if err := j.Enqueue(t.Context(), newDelivery(1, "crm")); !errors.Is(err, journal.ErrUnavailable) {
+	if err := j.Work.Enqueue(t.Context(), newDelivery(1, "crm")); !errors.Is(err, journal.ErrUnavailable) {
 		t.Errorf("Enqueue: %v, want ErrUnavailable", err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -158,7 +159,7 @@ func TestExternalServerRestarts(t *testing.T) {
 	}
 	n.start()
 	last := awaitAppend(t, j)
-	awaitSuccess(t, "Enqueue", func() error { return j.Enqueue(t.Context(), newDelivery(1, "crm")) })
+	awaitSuccess(t, "Enqueue", func() error { return j.Work.Enqueue(t.Context(), newDelivery(1, "crm")) })
 	if err := receive(t, waiting); err != nil {
 		t.Errorf("waiting over the restart: %v", err)
 	}
@@ -175,7 +176,7 @@ func TestExternalServerRestarts(t *testing.T) {
 	var all []journal.Entry
 	awaitSuccess(t, "History", func() error { all, err = j.History(t.Context(), "a:b", 0, 1000); return err })
 	i := slices.IndexFunc(all, func(h journal.Entry) bool { return h.Seq == e.Seq })
-	if i < 1 || all[0].Seq != held.Seq || e.Prev != all[i-1].Seq || e.Seq > last.Seq {
+	if i < 1 || all[0].Seq != scheduled.Seq || e.Prev != all[i-1].Seq || e.Seq > last.Seq {
 		t.Errorf("after the restart the first entry is %d after %d; want what the history has before it", e.Seq, e.Prev)
 	}
 }
@@ -212,7 +213,7 @@ func TestAcknowledgementsOutliveAnOutage(t *testing.T) {
 	n := startNATS(t)
 	j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5)})
 	for i := range 3 {
-		if err := j.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
+		if err := j.Work.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -138,15 +139,15 @@ func TestClusterOfFiveMigratesAndSurvivesTwo(t *testing.T) {
 		})
 	})
 	q.awaitTrouble("cannot survive the loss of two core nodes yet; the change waits because n5 is offline")
-	awaitCoreNodes(t, q.nodes[0], "a node that stores only some streams", func(nodes []journal.CoreNode) bool {
-		return slices.ContainsFunc(nodes, func(c journal.CoreNode) bool { return c.Partial && !c.Copy })
+	awaitCoreNodes(t, q.nodes[0], "a node that stores only some streams", func(nodes []nodehealth.CoreNode) bool {
+		return slices.ContainsFunc(nodes, func(c nodehealth.CoreNode) bool { return c.Partial && !c.Copy })
 	})
 	q.start(4)
 	q.awaitCount(5)
 
 	testkit.EventuallyWithin(t, within, "n4 to lead the event log", func() (any, bool) {
 		nodes, _ := q.nodes[0].CoreNodes(t.Context())
-		leader := slices.IndexFunc(nodes, func(c journal.CoreNode) bool { return c.Leader })
+		leader := slices.IndexFunc(nodes, func(c nodehealth.CoreNode) bool { return c.Leader })
 		if len(nodes) == 5 && leader >= 0 && leader != 3 {
 			journal.GiveLead(t.Context(), q.nodes[leader], "n4")
 		}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
 // BeginSwitch takes the first of the two steps in which release 1.5 switches the format.
@@ -14,14 +14,14 @@ func (j *Journal) BeginSwitch(ctx context.Context) error {
 
 // RemoveUnusedBundles runs the periodic removal, and returns the number of bundles that are left.
 func (j *Journal) RemoveUnusedBundles(ctx context.Context) (int, error) {
-	if err := j.offsets.RemoveUnusedBundles(ctx); err != nil {
+	if err := j.Routing.RemoveUnusedBundles(ctx); err != nil {
 		return 0, err
 	}
-	left, err := j.offsets.Bundles(ctx)
+	left, err := j.Routing.Bundles(ctx)
 	return len(left), err
 }
 
 // WithoutSaving calls do while the node cannot write its bundle.
 func (j *Journal) WithoutSaving(do func()) {
-	j.offsets.WithoutSaving(do)
+	j.Routing.WithoutSaving(do)
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 )
 
 // besideOlderNodes makes a node create a shared log in format 1.
@@ -18,7 +20,7 @@ func besideOlderNodes(c *journal.Config) { c.HasOlderNodes = func() bool { retur
 
 func wantBackupFormat(t *testing.T, f folder, want int) {
 	t.Helper()
-	if m, err := journal.ParseManifest(f[journal.ManifestFile].Bytes()); err != nil || m.Format != want {
+	if m, err := backup.ParseManifest(f[backup.ManifestFile].Bytes()); err != nil || m.Format != want {
 		t.Errorf("the backup has format %d, %v; want %d", m.Format, err, want)
 	}
 }
@@ -183,7 +185,7 @@ func TestEraseQuestionsThatShareAMessage(t *testing.T) {
 		}
 		for _, wedding := range []string{"w1", "w2", "w3"} {
 			selected := func(r *event.Record) bool { return r.Confirmation.WeddingID == wedding }
-			erased, err := j.Erase(t.Context(), journal.Selection{Record: selected}, false)
+			erased, err := j.Eraser.Erase(t.Context(), eraser.Selection{Record: selected}, false)
 			must(t, err)
 			entries, err := j.Records(t.Context(), 0, 10, 0)
 			must(t, err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // A full stream refuses new entries and keeps the existing ones.
@@ -23,7 +24,7 @@ func TestFullStreams(t *testing.T) {
 	})
 	for name, put := range map[string]func(i int) error{
 		"EV": func(i int) error { _, err := j.Append(t.Context(), newEvent(fmt.Sprint("c:", i))); return err },
-		"DL": func(i int) error { return j.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")) },
+		"DL": func(i int) error { return j.Work.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")) },
 		"DEAD": func(i int) error {
 			return j.AddDeadLetter(t.Context(), &event.DeadLetter{Delivery: *newDelivery(uint64(i+1), "crm"), Event: *newEvent("a:b")})
 		},
@@ -35,7 +36,7 @@ func TestFullStreams(t *testing.T) {
 				break
 			}
 		}
-		s := stream(t, j, name)
+		s := streamStatus(t, j, name)
 		if !errors.Is(err, journal.ErrFull) || stored < 50 {
 			t.Errorf("%s: after %d: %v, want ErrFull", name, stored, err)
 		}
@@ -46,7 +47,7 @@ func TestFullStreams(t *testing.T) {
 	if err := park(t, j, newDelivery(1, "crm")); !errors.Is(err, journal.ErrFull) {
 		t.Errorf("parking: %v, want ErrFull", err)
 	}
-	fills, err := j.Fills(t.Context())
+	fills, err := j.Retention.Fills(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +71,7 @@ func TestAppendingInAFullStreamKeepsTheOrder(t *testing.T) {
 	j := open(t, func(c *journal.Config) { c.WorkBytes = 100_000 })
 	large, small := newDelivery(1, "crm"), newDelivery(2, "crm")
 	large.Body = []byte(`"` + strings.Repeat("x", 150_000) + `"`)
-	queue := j.Queue("crm")
+	queue := j.Work.Queue("crm")
 	if stored, err := queue.Append(t.Context(), "", []*event.Delivery{large, small}); len(stored) != 0 || !errors.Is(err, journal.ErrFull) {
 		t.Errorf("appending: %v, %v, want none and ErrFull", stored, err)
 	}
@@ -87,7 +88,7 @@ func TestAppendingUntilTheStreamIsFull(t *testing.T) {
 	for i := range 1000 {
 		ds = append(ds, newDelivery(uint64(i+1), "crm"))
 	}
-	positions, err := j.Queue("crm").Append(t.Context(), "", ds)
+	positions, err := j.Work.Queue("crm").Append(t.Context(), "", ds)
 	n := len(positions)
 	if !errors.Is(err, journal.ErrFull) || n < 50 || n > 900 {
 		t.Fatalf("%d were stored, %v; want some and ErrFull", n, err)
@@ -106,7 +107,7 @@ func TestLeasesInASmallStore(t *testing.T) {
 	})
 	for range 5 {
 		for shard := range 64 {
-			mustClaim(t, j, journal.ShardLease(shard))
+			mustClaim(t, j, shards.ShardLease(shard))
 		}
 	}
 }
@@ -129,7 +130,7 @@ func TestFullStore(t *testing.T) {
 			t.Fatalf("after %d: %v, want ErrFull", stored, err)
 		}
 	}
-	if n := stream(t, j, "EV").Messages; n != stored || stored == 0 {
+	if n := streamStatus(t, j, "EV").Messages; n != stored || stored == 0 {
 		t.Errorf("%d events are there, %d were acknowledged", n, stored)
 	}
 	var promised uint64
@@ -150,7 +151,7 @@ func TestDiskReserve(t *testing.T) {
 	j.SetDiskFree(&free)
 	mustAppend(t, j, newEvent("a:b"))
 	rest := map[string]func() error{
-		"Enqueue":       func() error { return j.Enqueue(t.Context(), newDelivery(1, "crm")) },
+		"Enqueue":       func() error { return j.Work.Enqueue(t.Context(), newDelivery(1, "crm")) },
 		"Park":          func() error { return park(t, j, newDelivery(1, "crm")) },
 		"Record":        func() error { return j.Record(t.Context(), "", newRecord("x")) },
 		"AddDeadLetter": func() error { return j.AddDeadLetter(t.Context(), &event.DeadLetter{Delivery: *newDelivery(1, "crm")}) },
@@ -177,7 +178,7 @@ func TestDiskReserve(t *testing.T) {
 	}
 	free.Store(j.DiskReserve())
 	awaitAppend(t, j)
-	if n := stream(t, j, "EV").Messages; n != 2 {
+	if n := streamStatus(t, j, "EV").Messages; n != 2 {
 		t.Errorf("%d events, want 2", n)
 	}
 }

@@ -31,12 +31,12 @@ func TestClusterHandoverDoesNotStallCalls(t *testing.T) {
 		"enqueue and remove": func(ctx context.Context, j *journal.Journal) error {
 			at, err := j.EnqueueAt(ctx, next())
 			if err == nil {
-				err = j.Unpark(ctx, at)
+				err = j.Work.Remove(ctx, at)
 			}
 			return err
 		},
 		"enqueue in order": func(ctx context.Context, j *journal.Journal) error {
-			_, err := j.Queue("x").Append(ctx, "", []*event.Delivery{next(), next(), next()})
+			_, err := j.Work.Queue("x").Append(ctx, "", []*event.Delivery{next(), next(), next()})
 			return err
 		},
 		"read what is parked": func(ctx context.Context, j *journal.Journal) error {
@@ -48,7 +48,7 @@ func TestClusterHandoverDoesNotStallCalls(t *testing.T) {
 			return err
 		},
 		"read what is held": func(ctx context.Context, j *journal.Journal) error {
-			_, err := j.HeldOn(ctx, "a:b")
+			_, err := j.Work.Scheduled.On(ctx, "a:b")
 			return err
 		},
 	}

@@ -30,10 +30,10 @@ func TestFailedWithAFullDisk(t *testing.T) {
 		free.Store(step.free)
 		j.LookAgain()
 		j.Examine()
-		if err := j.Failed(); (err != nil) != step.failed || step.failed && !errors.Is(err, journal.ErrFull) {
+		if err := j.Health.Failed(); (err != nil) != step.failed || step.failed && !errors.Is(err, journal.ErrFull) {
 			t.Errorf("with %d bytes left: %v, failed %t", step.free, err, step.failed)
 		}
-		if err := j.Refuses(); (err != nil) != (step.free < j.DiskReserve()) {
+		if err := j.Health.Refuses(); (err != nil) != (step.free < j.DiskReserve()) {
 			t.Errorf("with %d bytes left new events are refused with %v", step.free, err)
 		}
 	}
@@ -44,12 +44,12 @@ func TestClusterNodeReportsStoppedLog(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t, func(c *journal.Config) { c.Logger = c.Logger.Level(zerolog.Disabled) })
 	j := n.nodes[0]
-	if err := j.Failed(); err != nil {
+	if err := j.Health.Failed(); err != nil {
 		t.Fatal(err)
 	}
 	must(t, j.Disable())
-	testkit.EventuallyEqual(t, "the node has failed", true, func() bool { return j.Failed() != nil })
-	if err := j.Failed(); !errors.Is(err, journal.ErrStopped) || n.nodes[1].Failed() != nil {
+	testkit.EventuallyEqual(t, "the node has failed", true, func() bool { return j.Health.Failed() != nil })
+	if err := j.Health.Failed(); !errors.Is(err, journal.ErrStopped) || n.nodes[1].Health.Failed() != nil {
 		t.Errorf("%v, want ErrStopped", err)
 	}
 }

@@ -20,6 +20,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/cluster/lease"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -172,8 +175,8 @@ func mustAppend(tb testing.TB, j *journal.Journal, ev *event.Event) journal.Appe
 // mustShard claims a shard's lease and takes the shard over.
 func mustShard(tb testing.TB, j *journal.Journal, n int) *ownedShard {
 	tb.Helper()
-	lease := mustClaim(tb, j, journal.ShardLease(n))
-	var s *journal.Shard
+	lease := mustClaim(tb, j, shards.ShardLease(n))
+	var s *shards.Shard
 	awaitSuccess(tb, fmt.Sprint("the takeover of shard ", n), func() (err error) {
 		// Both errors are part of Shard's contract when the machine is slow, and real callers retry too.
 		if s, err = j.Shard(tb.Context(), n, lease); err != nil && !errors.Is(err, journal.ErrLost) && !errors.Is(err, journal.ErrUnavailable) {
@@ -184,7 +187,7 @@ func mustShard(tb testing.TB, j *journal.Journal, n int) *ownedShard {
 	return newOwnedShard(tb, j, s)
 }
 
-func mustClaim(tb testing.TB, j *journal.Journal, name string) *journal.Lease {
+func mustClaim(tb testing.TB, j *journal.Journal, name string) *lease.Lease {
 	tb.Helper()
 	ctx, cancel := context.WithTimeout(tb.Context(), within)
 	defer cancel()
@@ -196,7 +199,7 @@ func mustClaim(tb testing.TB, j *journal.Journal, name string) *journal.Lease {
 }
 
 // events reads n events to route, in as many calls as it takes.
-func events(tb testing.TB, s *ownedShard, n int) []*journal.RoutedEvent {
+func events(tb testing.TB, s *ownedShard, n int) []*shards.RoutedEvent {
 	tb.Helper()
 	return take(tb, n, s.NextEvents)
 }
@@ -264,7 +267,7 @@ func awaitAppend(tb testing.TB, j *journal.Journal) (at journal.Appended) {
 
 func awaitQueued(tb testing.TB, j *journal.Journal, want uint64) {
 	tb.Helper()
-	testkit.EventuallyEqual(tb, "stored deliveries", want, func() uint64 { return stream(tb, j, "DL").Messages })
+	testkit.EventuallyEqual(tb, "stored deliveries", want, func() uint64 { return streamStatus(tb, j, "DL").Messages })
 }
 
 func awaitRouteLag(tb testing.TB, j *journal.Journal, shard int, want uint64) {
@@ -281,7 +284,7 @@ func status(tb testing.TB, j *journal.Journal) journal.Status {
 	return s
 }
 
-func stream(tb testing.TB, j *journal.Journal, name string) journal.StreamStatus {
+func streamStatus(tb testing.TB, j *journal.Journal, name string) layout.StreamStatus {
 	tb.Helper()
 	for _, s := range status(tb, j).Streams {
 		if s.Name == name {
@@ -289,7 +292,7 @@ func stream(tb testing.TB, j *journal.Journal, name string) journal.StreamStatus
 		}
 	}
 	tb.Fatalf("there is no stream %s", name)
-	return journal.StreamStatus{}
+	return layout.StreamStatus{}
 }
 
 func fill(tb testing.TB, j *journal.Journal, events, channels int) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 )
 
 // expectLive subscribes to a pattern and returns a function that checks the next entry.
@@ -73,7 +74,7 @@ func TestLivePrevSkipsErasedEvents(t *testing.T) {
 		next := expectLive(t, j, "a:*")
 		next(mustAppend(t, j, newEvent("a:b")).Seq, 0)
 		next(mustAppend(t, j, newEvent("a:c")).Seq, 0)
-		_, err := j.Erase(t.Context(), journal.Selection{Event: func(ev *event.Event) bool { return ev.Channel == "a:b" }}, false)
+		_, err := j.Eraser.Erase(t.Context(), eraser.Selection{Event: func(ev *event.Event) bool { return ev.Channel == "a:b" }}, false)
 		must(t, err)
 		mustAppend(t, j, newEvent("a:b"))
 		mustAppend(t, j, newEvent("a:c"))

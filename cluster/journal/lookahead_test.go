@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -26,7 +27,7 @@ func appendToFirstShard(t *testing.T, j *journal.Journal, ids string) {
 	}
 }
 
-func joinedIDs(all []*journal.RoutedEvent) string {
+func joinedIDs(all []*shards.RoutedEvent) string {
 	ids := make([]string, len(all))
 	for i, ev := range all {
 		ids[i] = ev.Event.ID
@@ -37,13 +38,13 @@ func joinedIDs(all []*journal.RoutedEvent) string {
 func isUrgent(ev *event.Event) bool { return strings.HasSuffix(ev.ID, "!") }
 
 // awaitUrgent reads the events whose IDs end in "!", and those ahead of them. want lists them by channel.
-func awaitUrgent(t *testing.T, s *ownedShard, want string) (got []*journal.RoutedEvent) {
+func awaitUrgent(t *testing.T, s *ownedShard, want string) (got []*shards.RoutedEvent) {
 	t.Helper()
 	testkit.EventuallyEqual(t, "the urgent events", want, func() string {
 		more, err := s.NextEarly(t.Context(), 4, 0, isUrgent)
 		must(t, err)
 		got = append(got, more...)
-		slices.SortStableFunc(got, func(a, b *journal.RoutedEvent) int { return strings.Compare(a.Event.Channel, b.Event.Channel) })
+		slices.SortStableFunc(got, func(a, b *shards.RoutedEvent) int { return strings.Compare(a.Event.Channel, b.Event.Channel) })
 		return joinedIDs(got)
 	})
 	return got
@@ -65,7 +66,7 @@ func TestUrgentEventsPassOtherChannels(t *testing.T) {
 			ev.Ack()
 		}
 		later[3].Settle("sent")
-		must(t, j.AwaitRouted(t.Context(), []string{early[0].Event.Channel}))
+		must(t, j.Routing.AwaitRouted(t.Context(), []string{early[0].Event.Channel}))
 		awaitRouteLag(t, j, 0, 4)
 
 		rest := events(t, mustShard(t, j, 0), 4)
@@ -81,7 +82,7 @@ func TestLightEventsPassHeavyOnesOfOtherChannels(t *testing.T) {
 		t.Helper()
 		appendToFirstShard(t, j, "a1+ a2 b1 c1- d1 e1 f1!")
 		s := mustShard(t, j, 0)
-		var got []*journal.RoutedEvent
+		var got []*shards.RoutedEvent
 		testkit.EventuallyEqual(t, "two light events and the urgent one", "b1 d1 f1!", func() string {
 			more, err := s.NextEarly(t.Context(), 8, 2-len(got), isUrgent)
 			must(t, err)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
 // register registers metrics, unless reg is nil.
@@ -113,14 +113,14 @@ func (j *Journal) measureFills() error {
 	age := prometheus.NewDesc("wedsync_log_retention_seconds", "Age of the oldest event in the log.", nil, nil)
 	shortened := prometheus.NewDesc("wedsync_log_retention_shortened", "1 if events younger than log.eventAge were removed to make room, otherwise 0.", nil, nil)
 	return register(j.cfg.Metrics, &gauges{[]*prometheus.Desc{fill, age, shortened}, func(ctx context.Context, set setGauge) {
-		all, err := j.Fills(ctx)
+		all, err := j.Retention.Fills(ctx)
 		if err != nil {
 			return // /readyz and wedsync_component_trouble report an unavailable log
 		}
 		for _, f := range all {
 			set(fill, f.Ratio, f.Part)
 		}
-		if r, err := j.retention.Actual(ctx, time.Now()); err == nil {
+		if r, err := j.Retention.Actual(ctx, time.Now()); err == nil {
 			set(age, float64(r.Seconds))
 			set(shortened, truth[r.Shortened])
 		}

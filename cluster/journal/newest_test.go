@@ -201,11 +201,11 @@ func checkReadsSkipFinishedDeliveries(t *testing.T, n *trio, readers []*journal.
 		if err != nil || len(parked) != 2 || parked[0].Delivery.EventSeq != done.EventSeq || parked[1].Seq <= parked[0].Seq {
 			t.Fatalf("parked are %+v, %v", parked, err)
 		}
-		must(t, n.nodes[(i+1)%3].Unpark(t.Context(), parked[0].Seq))
+		must(t, n.nodes[(i+1)%3].Work.Remove(t.Context(), parked[0].Seq))
 		after, err := readers[(i+2)%4].ParkedNext(t.Context(), "crm", 0, 10)
 		if err != nil || len(after) != 1 || after[0].Seq != parked[1].Seq {
 			t.Fatalf("after %d was made there are %+v, %v", parked[0].Seq, after, err)
 		}
-		must(t, n.nodes[(i+1)%3].Unpark(t.Context(), parked[1].Seq))
+		must(t, n.nodes[(i+1)%3].Work.Remove(t.Context(), parked[1].Seq))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 func wantBundles(t *testing.T, j *journal.Journal, want int) {
@@ -17,7 +18,7 @@ func wantBundles(t *testing.T, j *journal.Journal, want int) {
 }
 
 // shardWithEvents takes over a shard and returns count new events of it.
-func shardWithEvents(t *testing.T, j *journal.Journal, shard, count int) (*ownedShard, []*journal.RoutedEvent) {
+func shardWithEvents(t *testing.T, j *journal.Journal, shard, count int) (*ownedShard, []*shards.RoutedEvent) {
 	t.Helper()
 	for i := 0; ; i++ {
 		if channel := fmt.Sprint("hall:", i); j.ShardOf(channel) == shard {
@@ -32,28 +33,28 @@ func TestOffsetsOfAllShardsShareAWrite(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
-		var shards []*ownedShard
-		var first []*journal.RoutedEvent
+		var owned []*ownedShard
+		var first []*shards.RoutedEvent
 		for shard := range j.Shards() {
 			s, evs := shardWithEvents(t, j, shard, 2)
-			shards, first = append(shards, s), append(first, evs[0])
+			owned, first = append(owned, s), append(first, evs[0])
 		}
 		wantSaved := func() {
-			for shard := range shards {
+			for shard := range owned {
 				awaitRouteLag(t, j, shard, 1)
 			}
 		}
-		before := stream(t, j, "KV_routed").LastSeq
+		before := streamStatus(t, j, "KV_routed").LastSeq
 		j.WithoutSaving(func() {
 			for _, ev := range first {
 				ev.Ack()
 			}
 		})
 		wantSaved()
-		if writes := stream(t, j, "KV_routed").LastSeq - before; writes != 1 {
+		if writes := streamStatus(t, j, "KV_routed").LastSeq - before; writes != 1 {
 			t.Errorf("the marks took %d writes", writes)
 		}
-		for _, s := range shards {
+		for _, s := range owned {
 			wantBundles(t, j, 1)
 			s.Close()
 		}
@@ -74,7 +75,7 @@ func TestTakeoverFencesBundledOffset(t *testing.T) {
 	awaitRouteLag(t, a, 0, 2)
 
 	b, _ := relayed(t, n, "b")
-	taken, err := b.Shard(t.Context(), 0, mustClaim(t, open(t), journal.ShardLease(0))) // a lease of another log leaves a's valid
+	taken, err := b.Shard(t.Context(), 0, mustClaim(t, open(t), shards.ShardLease(0))) // a lease of another log leaves a's valid
 	must(t, err)
 	if again := take(t, 2, taken.NextEvents); again[0].Event.Seq != 2 || !again[0].Ended("sent") {
 		t.Errorf("the new owner starts with %+v, want event 2 with its settled delivery", again[0])

@@ -6,32 +6,33 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
+	"github.com/wedsync/wedsync/cluster/journal/clientsync"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
+	"github.com/wedsync/wedsync/cluster/journal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
 	"github.com/wedsync/wedsync/cluster/journal/internal/backend"
-	"github.com/wedsync/wedsync/cluster/journal/internal/buckets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/clientsync"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/durability"
-	"github.com/wedsync/wedsync/cluster/journal/internal/erasure"
-	"github.com/wedsync/wedsync/cluster/journal/internal/eventlog"
-	"github.com/wedsync/wedsync/cluster/journal/internal/health"
-	"github.com/wedsync/wedsync/cluster/journal/internal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
-	"github.com/wedsync/wedsync/cluster/journal/internal/messaging"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
-	"github.com/wedsync/wedsync/cluster/journal/internal/offsets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/recordlog"
-	"github.com/wedsync/wedsync/cluster/journal/internal/retention"
-	"github.com/wedsync/wedsync/cluster/journal/internal/shards"
 	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
 	"github.com/wedsync/wedsync/cluster/journal/internal/unread"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddinglog"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
-	"github.com/wedsync/wedsync/cluster/journal/internal/workqueue"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
+	"github.com/wedsync/wedsync/cluster/journal/offsets"
+	"github.com/wedsync/wedsync/cluster/journal/recordlog"
+	"github.com/wedsync/wedsync/cluster/journal/retention"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 )
 
 // Open opens the log, and creates it if the directory or NATS account is empty. It fails with a
@@ -72,7 +73,7 @@ func (j *Journal) run(ctx context.Context) error {
 		return err
 	}
 	j.startup.waitFor("the routing progress")
-	if err := j.offsets.Clamp(ctx); err != nil { // before Run, which syncs the result
+	if err := j.Routing.Clamp(ctx); err != nil { // before Run, which syncs the result
 		return err
 	}
 	if !j.Alone() {
@@ -89,7 +90,7 @@ func (j *Journal) run(ctx context.Context) error {
 		return err
 	}
 	if !j.cfg.isEdge() { // an edge node removes events only when Append needs room
-		j.retention.Start(j.life, j.cfg.Jobs)
+		j.Retention.Start(j.life, j.cfg.Jobs)
 	}
 	if err := j.measureCoreNodes(); err != nil {
 		return err
@@ -103,7 +104,7 @@ func (j *Journal) run(ctx context.Context) error {
 			return j.conns.Fail("finding the end of the event log", err)
 		}
 	}
-	j.offsets.Start()
+	j.Routing.Start()
 	return nil
 }
 
@@ -120,7 +121,7 @@ func newJournal(cfg Config) (*Journal, error) {
 	}
 	j.jet = new(jsclient.Client)
 	j.cursors = &unread.Cursors{Jet: j.jet, Node: cfg.Node}
-	j.watchdog = &health.Watchdog{Node: cfg.Node, SyncFile: cfg.fsync}
+	j.Health = &nodehealth.Watchdog{Node: cfg.Node, SyncFile: cfg.fsync}
 	j.syncer = &durability.Syncer{Always: cfg.SyncAlways}
 	return j, nil
 }
@@ -143,36 +144,36 @@ func (j *Journal) connect(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	j.bus = &messaging.Bus{Conns: j.conns, Node: j.cfg.Node, Logger: j.log}
+	j.Bus = &bus.Bus{Conns: j.conns, Node: j.cfg.Node, Logger: j.log}
 	j.space = &space.Manager{Jet: j.jet, JS: j.conns.JS, Syncer: j.syncer, Removed: removed, Logger: j.log}
-	j.buckets = &buckets.Set{
+	j.Buckets = &buckets.Set{
 		Node: j.cfg.Node, Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Cursors: j.cursors,
-		Shards: j.catalog.Shards, CutOff: j.watchdog.CutOff, Logger: j.log,
+		Shards: j.catalog.Shards, CutOff: j.Health.CutOff, Logger: j.log,
 	}
-	j.catalog.Connect(j.conns, j.buckets)
-	if err := j.checker.Connect(j.conns.Query); err != nil {
+	j.catalog.Connect(j.conns, j.Buckets)
+	if err := j.Integrity.Connect(j.conns.Query); err != nil {
 		return err
 	}
 	if j.dir != nil {
-		if err := j.buckets.ServeOldest(j.dir); err != nil {
+		if err := j.Buckets.ServeOldest(j.dir); err != nil {
 			return err
 		}
 	}
-	j.weddings.weddingRecords = weddingstore.New(weddingstore.Config{
-		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk},
+	j.weddings.Store = weddingstore.New(weddingstore.Config{
+		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk},
 		Client: j.jet, Pub: j.conns.Pub, Node: j.conns.ID, Logger: j.log, Upgraded: j.catalog.Upgraded,
-		Unreadable: j.checker.NoteUnreadable, Damaged: j.checker.Damaged,
+		Unreadable: j.Integrity.NoteUnreadable, Damaged: j.Integrity.Damaged,
 	})
-	return j.backend.Join(ctx, j.space, j.weddings.weddingRecords)
+	return j.backend.Join(ctx, j.space, j.weddings.Store)
 }
 
 func (j *Journal) chooseBackend() {
 	s := backend.Settings{
 		Config: natsconn.Config{
 			Life: j.life, ID: uuid.NewString(), Path: j.path, Plan: j.plan, Jet: j.jet, Patience: j.cfg.Patience, AckTimeout: j.cfg.ackTimeout,
-			Metrics: j.cfg.Metrics, Lost: j.watchdog.Lost, Acknowledged: j.follower.Acknowledged,
+			Metrics: j.cfg.Metrics, Lost: j.Health.Lost, Acknowledged: j.follower.Acknowledged,
 		},
-		Node: j.cfg.Node, Dir: j.dir, Budget: j.cfg.budget(), Catalog: j.catalog, Watchdog: j.watchdog, Checker: j.checker,
+		Node: j.cfg.Node, Dir: j.dir, Budget: j.cfg.budget(), Catalog: j.catalog, Watchdog: j.Health, Checker: j.Integrity,
 		Logger: j.log, Step: j.startup.waitFor, Salvaging: j.cfg.salvaging, CreateFallback: j.cfg.createFallback,
 	}
 	switch c := j.cfg.Cluster; {
@@ -191,34 +192,38 @@ func (j *Journal) chooseBackend() {
 
 // assemble creates the parts that need the streams, the buckets or the number of shards.
 func (j *Journal) assemble() {
-	j.records = &recordlog.Log{Jet: j.jet, Writer: j.conns.Writer, Space: j.space, Disk: j.watchdog.Disk, Upgraded: j.catalog.Upgraded}
-	j.Work = workqueue.New(workqueue.Config{
-		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk, Shards: j.catalog.Shards(), Gaps: j.catalog.Gaps,
-	})
-	j.offsets = &offsets.Store{
-		Life: j.life, Jet: j.jet, JS: j.conns.JS, Bucket: j.buckets.Get(layout.BucketRouted), Space: j.space, Syncer: j.syncer,
+	j.RecordStore = recordlog.New(recordlog.Config{Jet: j.jet, Writer: j.conns.Writer, Space: j.space, Disk: j.Health.Disk, Upgraded: j.catalog.Upgraded})
+	work := workqueue.Config{
+		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk, Shards: j.catalog.Shards(), Gaps: j.catalog.Gaps,
+	}
+	j.Work, j.DeadStore = workqueue.New(work), workqueue.NewDeadStore(work)
+	j.Routing = &offsets.Store{
+		Life: j.life, Jet: j.jet, JS: j.conns.JS, Bucket: j.Buckets.Get(layout.BucketRouted), Space: j.space, Syncer: j.syncer,
 		Shards: j.catalog.Shards(), Replicas: j.plan.Replicas, Upgraded: j.catalog.Upgraded, Path: j.path, Logger: j.log,
 	}
-	j.weddings.jet, j.weddings.offsets = j.jet, j.offsets
-	j.clients = &clientsync.Store{Jet: j.jet, Buckets: j.buckets, Space: j.space}
+	j.weddings.jet, j.weddings.offsets = j.jet, j.Routing
+	j.Clients = &clientsync.Store{Jet: j.jet, Buckets: j.Buckets, Space: j.space}
 	var cache *standalone.Cache
 	if j.follower != nil {
 		cache = j.follower.Cache
 	}
 	j.shards = shards.New(j.Shards(), shards.Config{
-		Life: j.life, Conns: j.conns, Jet: j.jet, Offsets: j.offsets, Queue: j.Work, Space: j.space, Syncer: j.syncer,
+		Life: j.life, Conns: j.conns, Jet: j.jet, Offsets: j.Routing, Queue: j.Work, Space: j.space, Syncer: j.syncer,
 		Cursors: j.cursors, Cache: cache, Logger: j.log,
 	})
-	j.retention = retention.New(retention.Config{
+	j.Retention = retention.New(retention.Config{
 		EventAge: j.cfg.EventAge, Capacity: j.plan.Configured[layout.Events], Active: j.removesEvents, Leads: j.leadsRetention,
-		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk, Offsets: j.offsets, Held: j.Work.Held,
-		Routed: j.buckets.Get(layout.BucketRouted), Follower: j.follower, Statuses: j.catalog.Statuses, Logger: j.log,
+		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk, Offsets: j.Routing, Scheduled: j.Work.Scheduled,
+		Routed: j.Buckets.Get(layout.BucketRouted), Follower: j.follower, Statuses: j.catalog.Statuses, Logger: j.log,
 	})
-	j.events = eventlog.New(eventlog.Config{
-		Conns: j.conns, Jet: j.jet, Syncer: j.syncer, Shards: j.catalog.Shards(), Hub: j.hub, Follower: j.follower,
-		Admit: j.watchdog.CheckAppend, WithRoom: j.retention.WithRoom,
+	j.EventStore = eventlog.New(eventlog.Config{
+		Conns: j.conns, Jet: j.jet, Syncer: j.syncer, Shards: j.catalog.Shards(), Hub: func() live.Hub { return j.hub }, Follower: j.follower,
+		Admit: j.Health.CheckAppend, WithRoom: j.Retention.WithRoom,
 	})
-	j.eraser = &erasure.Eraser{Jet: j.jet, Space: j.space, Syncer: j.syncer, Held: j.Work.Held, Records: j.records, Forget: j.events.Forget}
+	j.Eraser = &eraser.Eraser{
+		Jet: j.jet, Space: j.space, Syncer: j.syncer, Scheduled: j.Work.Scheduled, Records: j.RecordStore,
+		Forget: func(seqs []uint64) { j.hub.Forget(seqs) },
+	}
 }
 
 // openDirectory locks the directory of an embedded log, and checks its marker.
@@ -226,14 +231,14 @@ func (j *Journal) openDirectory() (err error) {
 	if j.cfg.Dir != "" {
 		dir, err := datadir.Open(j.cfg.Dir)
 		if refused, ok := errors.AsType[*datadir.Error](err); ok {
-			return (*StoreError)(refused)
+			return (*logerr.StoreError)(refused)
 		}
 		if err != nil {
 			return err
 		}
 		j.dir, j.path = dir, dir.Path
 	}
-	j.checker = &integrity.Checker{Life: j.life, Node: j.cfg.Node, Mode: j.plan.Mode, Dir: j.dir, Path: j.path, Logger: j.log}
+	j.Integrity = &integrity.Checker{Life: j.life, Node: j.cfg.Node, Mode: j.plan.Mode, Dir: j.dir, Path: j.path, Logger: j.log}
 	j.catalog, err = assets.New(assets.Config{
 		Path: j.path, Dir: j.dir, Plan: j.plan, WantedShards: j.cfg.Shards, Restoring: j.cfg.restoring, Logger: j.log,
 		LeaseTTL: j.cfg.LeaseTTL, HasOlderNodes: j.cfg.HasOlderNodes, Members: j.cfg.Members,
@@ -247,7 +252,7 @@ func (j *Journal) followSharedEvents(ctx context.Context) error {
 	if err != nil {
 		return j.conns.Fail("following new events", err)
 	}
-	j.hub, j.events.Hub = hub, hub
+	j.hub = hub
 	return nil
 }
 

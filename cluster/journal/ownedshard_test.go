@@ -7,13 +7,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 )
 
 // ownedShard reads a shard's work queue as the actors do. It lists the integrations once, at the takeover, and afterwards
 // reads a queue only if NextQueued has reported a new entry.
 type ownedShard struct {
-	*journal.Shard
+	*shards.Shard
 	log    *journal.Journal
 	queues map[string]*queueReader
 	unread []string     // the integrations whose queues must be read
@@ -22,20 +25,20 @@ type ownedShard struct {
 
 // queueReader is the position in one integration's queue.
 type queueReader struct {
-	*journal.Queue
+	*workqueue.Queue
 	cursor     uint64
 	unfinished []uint64
 }
 
 // queueEntry is a delivery that has been read from a queue.
 type queueEntry struct {
-	journal.Parked
+	event.QueueEntry
 	queue *queueReader
 }
 
 const queuePage = 64
 
-func newOwnedShard(tb testing.TB, j *journal.Journal, shard *journal.Shard) *ownedShard {
+func newOwnedShard(tb testing.TB, j *journal.Journal, shard *shards.Shard) *ownedShard {
 	tb.Helper()
 	s := &ownedShard{Shard: shard, log: j, queues: map[string]*queueReader{}}
 	awaitSuccess(tb, "the integrations with pending deliveries", func() (err error) {
@@ -90,7 +93,7 @@ func (s *ownedShard) readPage(ctx context.Context) error {
 	q.cursor = page.Cursor
 	for _, e := range page.Entries {
 		q.unfinished = append(q.unfinished, e.Seq)
-		s.page = append(s.page, queueEntry{Parked: e, queue: q})
+		s.page = append(s.page, queueEntry{QueueEntry: e, queue: q})
 	}
 	if !page.More {
 		s.unread = s.unread[1:]
@@ -100,7 +103,7 @@ func (s *ownedShard) readPage(ctx context.Context) error {
 
 func (s *ownedShard) queueOf(integration string) *queueReader {
 	if s.queues[integration] == nil {
-		s.queues[integration] = &queueReader{Queue: s.log.Queue(integration)}
+		s.queues[integration] = &queueReader{Queue: s.log.Work.Queue(integration)}
 	}
 	return s.queues[integration]
 }

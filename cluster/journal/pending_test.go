@@ -67,10 +67,10 @@ func TestPendingDeliveryQueries(t *testing.T) {
 		if got, err := mustShard(t, j, shard).Integrations(t.Context()); err != nil || !slices.Equal(got, want) {
 			t.Errorf("work is parked for %v, %v; want %v", got, err, want)
 		}
-		if err := j.Enqueue(t.Context(), newDelivery(1, "crm"), newDelivery(2, "crm"), newDelivery(1, "slack")); err != nil {
+		if err := j.Work.Enqueue(t.Context(), newDelivery(1, "crm"), newDelivery(2, "crm"), newDelivery(1, "slack")); err != nil {
 			t.Fatal(err)
 		}
-		page, err := j.Queue("crm").Read(t.Context(), 0, 10)
+		page, err := j.Work.Queue("crm").Read(t.Context(), 0, 10)
 		must(t, err)
 		var got []uint64
 		for _, e := range page.Entries {

@@ -17,7 +17,7 @@ func TestPost(t *testing.T) {
 	}
 	open := func(name string) node {
 		n := node{openWith(t, journal.Config{URL: url, Node: name, Logger: logger(t)}), make(chan string, 10), make(chan string, 10)}
-		err := n.HandlePosts(func(message []byte) { n.posts <- string(message) }, func(node string) { n.absent <- node })
+		err := n.Bus.HandlePosts(func(message []byte) { n.posts <- string(message) }, func(node string) { n.absent <- node })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -29,7 +29,7 @@ func TestPost(t *testing.T) {
 	}
 	for i := range 3 {
 		for _, to := range []string{"b", "c", "a"} {
-			if err := a.Post(to, fmt.Append(nil, i, " to ", to)); err != nil {
+			if err := a.Bus.Post(to, fmt.Append(nil, i, " to ", to)); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 )
 
-func appendEntries(t *testing.T, q *journal.Queue, integration string, events ...uint64) (entries []journal.Parked) {
+func appendEntries(t *testing.T, q *workqueue.Queue, integration string, events ...uint64) (entries []event.QueueEntry) {
 	t.Helper()
 	var ds []*event.Delivery
 	for _, seq := range events {
@@ -18,12 +18,12 @@ func appendEntries(t *testing.T, q *journal.Queue, integration string, events ..
 	positions, err := q.Append(t.Context(), "id", ds)
 	must(t, err)
 	for i, d := range ds {
-		entries = append(entries, journal.Parked{Seq: positions[i], Delivery: d})
+		entries = append(entries, event.QueueEntry{Seq: positions[i], Delivery: d})
 	}
 	return entries
 }
 
-func eventsIn(page journal.Page) (events []uint64) {
+func eventsIn(page workqueue.Page) (events []uint64) {
 	for _, e := range page.Entries {
 		events = append(events, e.Delivery.EventSeq)
 	}
@@ -43,18 +43,18 @@ func TestReadAppendedSkipsNoEntry(t *testing.T) {
 		"between": {2, 10, true},
 		"no-room": {0, 2, true},
 	} {
-		q, all := j.Queue(name), []uint64{1, 2, 3}
+		q, all := j.Work.Queue(name), []uint64{1, 2, 3}
 		_, err := q.Read(ctx, 0, 10)
 		must(t, err)
-		var own []journal.Parked
+		var own []event.QueueEntry
 		for _, seq := range all {
 			if seq == c.foreign {
-				must(t, j.Enqueue(ctx, newDelivery(seq, name)))
+				must(t, j.Work.Enqueue(ctx, newDelivery(seq, name)))
 			} else {
 				own = append(own, appendEntries(t, q, name, seq)...)
 			}
 		}
-		var page journal.Page
+		var page workqueue.Page
 		n, err := j.BulkReads(func() {
 			page, err = q.ReadAppended(ctx, 0, c.limit, own)
 			must(t, err)
@@ -80,7 +80,7 @@ func TestClusterReadsAShortQueueWithoutAConsumer(t *testing.T) {
 		consumers, err := nc.SubscribeSync("$JS.API.CONSUMER.CREATE.DL.*.*.*." + name)
 		must(t, err)
 		must(t, nc.Flush())
-		q := j.Queue(name)
+		q := j.Work.Queue(name)
 		appendEntries(t, q, name, events...)
 		for _, limit := range []int{2, 4, 5, 10} {
 			page, err := q.Read(t.Context(), 0, limit)

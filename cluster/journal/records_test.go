@@ -53,7 +53,7 @@ func TestRecords(t *testing.T) {
 		if err := j.Record(t.Context(), "dlv_101:0", newRecord("again")); err != nil {
 			t.Fatal(err)
 		}
-		if n := stream(t, j, "REC").Messages; n != total-100 {
+		if n := streamStatus(t, j, "REC").Messages; n != total-100 {
 			t.Errorf("%d records are left, want %d", n, total-100)
 		}
 	})

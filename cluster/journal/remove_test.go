@@ -20,7 +20,7 @@ func TestClusterLateRemovalIsNotSilent(t *testing.T) {
 
 	relay.Hold(false, true)
 	removed := make(chan error, 1)
-	go func() { removed <- j.Unpark(t.Context(), position) }()
+	go func() { removed <- j.Work.Remove(t.Context(), position) }()
 	receive(t, checks)
 	relay.Hold(false, false)
 	must(t, receive(t, removed))

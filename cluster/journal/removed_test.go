@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -27,9 +27,9 @@ func TestClusterReportsThatARemovedNodeWaits(t *testing.T) {
 	n.start(1)
 	for i, j := range n.nodes {
 		awaitTrouble(i, "but has 2; n2 has no replica and waits to join the log")
-		testkit.Eventually(t, "a list of core nodes without n2", func() ([]journal.CoreNode, bool) {
+		testkit.Eventually(t, "a list of core nodes without n2", func() ([]nodehealth.CoreNode, bool) {
 			nodes, err := j.CoreNodes(t.Context())
-			return nodes, err == nil && !slices.ContainsFunc(nodes, func(c journal.CoreNode) bool { return c.Name == "n2" })
+			return nodes, err == nil && !slices.ContainsFunc(nodes, func(c nodehealth.CoreNode) bool { return c.Name == "n2" })
 		})
 	}
 

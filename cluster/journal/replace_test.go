@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -113,7 +115,7 @@ func awaitReplicas(tb testing.TB, j *journal.Journal, names ...string) {
 		ctx, cancel := context.WithTimeout(tb.Context(), 10*time.Second)
 		defer cancel()
 		nodes, err := j.CoreNodes(ctx)
-		current := slices.EqualFunc(nodes, names, func(c journal.CoreNode, name string) bool {
+		current := slices.EqualFunc(nodes, names, func(c nodehealth.CoreNode, name string) bool {
 			return c.Name == name && c.Online && c.Current
 		})
 		if err == nil && current {
@@ -154,7 +156,7 @@ func TestClusterListsNodesWithoutAReplica(t *testing.T) {
 	told := func(online, there bool) {
 		t.Helper()
 		for _, j := range []*journal.Journal{n.nodes[0], n.nodes[1], edge} {
-			awaitCoreNodes(t, j, fmt.Sprintf("n4 listed: %t, online: %t", there, online), func(peers []journal.CoreNode) bool {
+			awaitCoreNodes(t, j, fmt.Sprintf("n4 listed: %t, online: %t", there, online), func(peers []nodehealth.CoreNode) bool {
 				copies := 0
 				for _, p := range peers {
 					if p.Copy {
@@ -217,7 +219,7 @@ func TestClusterLostNodeIsKnownByName(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	for i, j := range n.nodes {
-		mustClaim(t, j, journal.ShardLease(i))
+		mustClaim(t, j, shards.ShardLease(i))
 	}
 	closeJournal(t, n.nodes[2])
 	for i := range 2 {
@@ -226,7 +228,7 @@ func TestClusterLostNodeIsKnownByName(t *testing.T) {
 	}
 	edge := openWith(t, n.edgeConfig())
 	for _, j := range []*journal.Journal{n.nodes[0], edge} {
-		awaitCoreNodes(t, j, "n3 offline", func(peers []journal.CoreNode) bool {
+		awaitCoreNodes(t, j, "n3 offline", func(peers []nodehealth.CoreNode) bool {
 			return len(peers) == 3 && peers[2].Name == "n3" && !peers[2].Online
 		})
 	}
@@ -237,7 +239,7 @@ func TestClusterLostNodeIsKnownByName(t *testing.T) {
 	})
 }
 
-func awaitCoreNodes(t *testing.T, j *journal.Journal, description string, ok func([]journal.CoreNode) bool) {
+func awaitCoreNodes(t *testing.T, j *journal.Journal, description string, ok func([]nodehealth.CoreNode) bool) {
 	t.Helper()
 	testkit.EventuallyWithin(t, within, description, func() (string, bool) {
 		nodes, err := j.CoreNodes(t.Context())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 )
 
@@ -50,7 +51,7 @@ func checkReserve(t *testing.T, j *journal.Journal) {
 			_, err := b.Put(ctx, fmt.Sprint("session.", n), make([]byte, size))
 			return err
 		})
-		full := stream(t, j, "KV_"+name)
+		full := streamStatus(t, j, "KV_"+name)
 		if full.Bytes > full.MaxBytes/16*15+16 || full.Bytes < full.MaxBytes/8*7 {
 			t.Errorf("%s: ordinary writes stopped at %d of %d bytes, want 15/16", name, full.Bytes, full.MaxBytes)
 		}
@@ -58,7 +59,7 @@ func checkReserve(t *testing.T, j *journal.Journal) {
 			t.Errorf("%s: growing a value: %v, want ErrFull", name, err)
 		}
 		must(t, b.Delete(ctx, "session.missing"))
-		if s := stream(t, j, "KV_"+name); s.LastSeq != full.LastSeq {
+		if s := streamStatus(t, j, "KV_"+name); s.LastSeq != full.LastSeq {
 			t.Errorf("%s: deleting a missing key wrote a marker", name)
 		}
 		// Use more than the whole reserve, which leaves the bucket as full as an earlier release could.
@@ -85,7 +86,7 @@ func TestSessionsEvictAnswers(t *testing.T) {
 	t.Parallel()
 	j := open(t, tiny)
 	b := bucket(t, j, "answers")
-	for i := range stream(t, j, "KV_answers").MaxBytes / 5000 {
+	for i := range streamStatus(t, j, "KV_answers").MaxBytes / 5000 {
 		_, err := b.Put(t.Context(), fmt.Sprint("answer", i), make([]byte, 4900))
 		must(t, err)
 	}
@@ -114,7 +115,7 @@ func TestErasingFromAFullLog(t *testing.T) {
 		_, err := j.Append(ctx, ev)
 		return err
 	})
-	fillUp(t, func(n, size int) error { return j.Enqueue(ctx, delivery(n, size)) })
+	fillUp(t, func(n, size int) error { return j.Work.Enqueue(ctx, delivery(n, size)) })
 	fillUp(t, func(n, size int) error {
 		return j.AddDeadLetter(ctx, &event.DeadLetter{Delivery: *delivery(n, size), Event: *newEvent("a:b")})
 	})
@@ -132,15 +133,15 @@ func TestErasingFromAFullLog(t *testing.T) {
 		t.Fatalf("an ordinary record on a full disk: %v, want ErrFull", err)
 	}
 
-	all := journal.Selection{
+	all := eraser.Selection{
 		Event:    func(*event.Event) bool { return true },
 		Delivery: func(*event.Delivery) bool { return true },
 		Client:   func(string, time.Time) bool { return true },
 		Record:   func(r *event.Record) bool { return r.Delivery.ID == "erased" },
 	}
-	gone, err := j.Erase(ctx, all, false)
+	gone, err := j.Eraser.Erase(ctx, all, false)
 	must(t, err)
-	left, err := j.Erase(ctx, all, true)
+	left, err := j.Eraser.Erase(ctx, all, true)
 	must(t, err)
 	if min(gone.Events, gone.Deliveries, gone.DeadLetters, gone.Clients) == 0 || gone.Records != 1 || left.Sum() != 0 {
 		t.Errorf("erased %+v, left %+v", gone, left)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
 
 // A restore with more shards keeps every position, and hands out exactly the unfinished work, in order.
@@ -44,12 +45,12 @@ func TestRestoreMultipliesShards(t *testing.T) {
 		err := old.Park(t.Context(), newDelivery(1, integration(i)))
 		must(t, err)
 		enqueue(t, old, newDelivery(2, integration(i)), newDelivery(3, integration(i)))
-		enqueue(t, old, newHeld(4, integration(i), "", dawn), newHeld(5, integration(i), "", dawn.Add(time.Hour)))
+		enqueue(t, old, newScheduled(4, integration(i), "", dawn), newScheduled(5, integration(i), "", dawn.Add(time.Hour)))
 	}
 	must(t, old.AddDeadLetter(t.Context(), &event.DeadLetter{V: event.Version, Delivery: *newDelivery(9, "crm-0"), Event: *newEvent("a:b")}))
 
 	backup, cfg := backUp(t, old, false), journal.Config{Dir: t.TempDir(), Shards: 5, Logger: logger(t)}
-	var count *journal.ShardCountError
+	var count *logerr.ShardCountError
 	if err := backup.restore(t, cfg); !errors.As(err, &count) || !strings.Contains(err.Error(), "a multiple of 2") {
 		t.Errorf("restoring with 5 shards: %v", err)
 	}
@@ -82,8 +83,8 @@ func TestRestoreMultipliesShards(t *testing.T) {
 		release(t, s, dawn.Add(time.Hour))
 	}
 	for i := range names {
-		page, err := j.Queue(integration(i)).Read(t.Context(), 0, 10)
-		if err != nil || !slices.EqualFunc(page.Entries, upTo(5), func(p journal.Parked, n uint64) bool { return p.Delivery.EventSeq == n }) {
+		page, err := j.Work.Queue(integration(i)).Read(t.Context(), 0, 10)
+		if err != nil || !slices.EqualFunc(page.Entries, upTo(5), func(p event.QueueEntry, n uint64) bool { return p.Delivery.EventSeq == n }) {
 			t.Errorf("the queue of %s is %+v, %v", integration(i), page.Entries, err)
 		}
 	}

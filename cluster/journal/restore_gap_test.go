@@ -8,13 +8,14 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
 // Each step restores a backup of the log that the previous step has restored.
 func TestRestoresLeaveGaps(t *testing.T) {
 	t.Parallel()
 	cfg := journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()}
-	var want []journal.Gap
+	var want []layout.Gap
 	j := openWith(t, cfg)
 	for _, step := range []struct{ online, usedSince, nothingMissing, gap bool }{
 		{},
@@ -26,7 +27,7 @@ func TestRestoresLeaveGaps(t *testing.T) {
 		f := backUp(t, j, step.online)
 		cfg.Dir = t.TempDir()
 		err := f.restore(t, cfg, func(r *journal.Restore) {
-			r.UsedSince, r.NothingMissing, r.Missing = step.usedSince, step.nothingMissing, func(g journal.Gap) { want = append(want, g) }
+			r.UsedSince, r.NothingMissing, r.Missing = step.usedSince, step.nothingMissing, func(g layout.Gap) { want = append(want, g) }
 		})
 		if err != nil || len(want) > before != step.gap {
 			t.Fatalf("%+v: reported %v, %v", step, want[before:], err)
@@ -36,7 +37,7 @@ func TestRestoresLeaveGaps(t *testing.T) {
 		}
 		j = openWith(t, cfg)
 		got, err := j.Gaps(t.Context())
-		if err != nil || !slices.EqualFunc(got, want, func(a, b journal.Gap) bool { return a.From.Equal(b.From) && a.To.Equal(b.To) }) {
+		if err != nil || !slices.EqualFunc(got, want, func(a, b layout.Gap) bool { return a.From.Equal(b.From) && a.To.Equal(b.To) }) {
 			t.Errorf("%+v: the gaps are %v, want %v: %v", step, got, want, err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -48,14 +49,14 @@ func TestAppendMakesRoom(t *testing.T) {
 			})
 		}
 		all.Wait()
-		s := stream(t, j, "EV")
+		s := streamStatus(t, j, "EV")
 		if s.LastSeq != 240 || s.Messages != s.LastSeq+1-s.FirstSeq || s.Messages < 70 {
 			t.Errorf("the stream is %+v, want at least the newest 70 of 240 events, without gaps", s)
 		}
 
 		huge := largeEvent(j, 0)
 		huge.Payload = []byte(`"` + strings.Repeat("x", 1_000_000) + `"`)
-		if _, err := j.Append(t.Context(), huge); !errors.Is(err, journal.ErrFull) || stream(t, j, "EV").Messages < 70 {
+		if _, err := j.Append(t.Context(), huge); !errors.Is(err, journal.ErrFull) || streamStatus(t, j, "EV").Messages < 70 {
 			t.Errorf("an event that can never fit: %v, want ErrFull and no removal", err)
 		}
 	}, smallEventLog, func(c *journal.Config) { c.EventBytes = 1_000_000 })
@@ -81,26 +82,26 @@ func TestNeededEventsOutliveTheirRemoval(t *testing.T) {
 	t.Parallel()
 	j := open(t, smallEventLog)
 	appendRouted(t, j, 6)
-	plain, unencoded, held := newDelivery(1, "crm"), newDelivery(2, "crm"), digestOf(3)
+	plain, unencoded, scheduled := newDelivery(1, "crm"), newDelivery(2, "crm"), digestOf(3)
 	plain.Body = []byte(`{"digest":[1],"unencoded":true}`)
-	unencoded.Unencoded, held.NotBefore = true, time.Now().Add(time.Hour)
-	must(t, j.Enqueue(t.Context(), plain, unencoded, held, digestOf(4, 5)))
+	unencoded.Unencoded, scheduled.NotBefore = true, time.Now().Add(time.Hour)
+	must(t, j.Work.Enqueue(t.Context(), plain, unencoded, scheduled, digestOf(4, 5)))
 	appendRouted(t, j, 120)
 	must(t, j.Expire(t.Context(), time.Now()))
 	if got, first := storedEvents(t, j, 6), firstEvent(t, j); !slices.Equal(got, []uint64{2, 3, 4, 5}) || first <= 6 {
 		t.Fatalf("events %v can be read and the log starts at %d, want 2 to 5 and a later start", got, first)
 	}
-	must(t, j.Enqueue(t.Context(), newDelivery(126, "crm")))
-	pending, err := j.Waiting(t.Context(), 0, 5)
+	must(t, j.Work.Enqueue(t.Context(), newDelivery(126, "crm")))
+	pending, err := j.Work.Waiting(t.Context(), 0, 5)
 	if len(pending) != 5 || err != nil {
 		t.Fatalf("%d pending deliveries are listed, error %v; want 5, around the copies", len(pending), err)
 	}
 
-	// The held delivery moves to the queue, and the unencoded one finishes.
-	held.NotBefore, held.Replay = time.Time{}, 1
-	must(t, j.Enqueue(t.Context(), held))
-	must(t, j.Unpark(t.Context(), pending[2].Seq))
-	must(t, j.Unpark(t.Context(), pending[1].Seq))
+	// The scheduled delivery moves to the queue, and the unencoded one finishes.
+	scheduled.NotBefore, scheduled.Replay = time.Time{}, 1
+	must(t, j.Work.Enqueue(t.Context(), scheduled))
+	must(t, j.Work.Remove(t.Context(), pending[2].Seq))
+	must(t, j.Work.Remove(t.Context(), pending[1].Seq))
 	must(t, j.Expire(t.Context(), time.Now()))
 	if got := storedEvents(t, j, 6); !slices.Equal(got, []uint64{3, 4, 5}) {
 		t.Errorf("events %v can be read, want 3 to 5", got)
@@ -110,7 +111,7 @@ func TestNeededEventsOutliveTheirRemoval(t *testing.T) {
 	smallEventLog(&cfg)
 	must(t, backUp(t, j, true).restore(t, cfg))
 	j = openWith(t, cfg)
-	must(t, j.Unpark(t.Context(), pending[3].Seq))
+	must(t, j.Work.Remove(t.Context(), pending[3].Seq))
 	must(t, j.Expire(t.Context(), time.Now()))
 	if got := storedEvents(t, j, 6); !slices.Equal(got, []uint64{3}) {
 		t.Errorf("after a restore, events %v can be read, want 3", got)
@@ -125,7 +126,7 @@ func TestNeededEventStaysIfItCannotBeCopied(t *testing.T) {
 	filler.Body = []byte(`"` + strings.Repeat("x", 88_000) + `"`)
 	position, err := j.EnqueueAt(t.Context(), filler)
 	must(t, err)
-	must(t, j.Enqueue(t.Context(), digestOf(2)))
+	must(t, j.Work.Enqueue(t.Context(), digestOf(2)))
 	for i := 0; err == nil && i < 200; i++ {
 		var at journal.Appended
 		if at, err = j.Append(t.Context(), largeEvent(j, 0)); err == nil {
@@ -135,7 +136,7 @@ func TestNeededEventStaysIfItCannotBeCopied(t *testing.T) {
 	if f := eventFill(t, j); !errors.Is(err, journal.ErrFull) || firstEvent(t, j) != 2 || f.MakesRoom || !f.Full {
 		t.Fatalf("filling the log: %v; it starts at %d with %+v; want a full log that starts at 2", err, firstEvent(t, j), f)
 	}
-	must(t, j.Unpark(t.Context(), position))
+	must(t, j.Work.Remove(t.Context(), position))
 	appendRouted(t, j, 1)
 	if got := storedEvents(t, j, 3); !slices.Equal(got, []uint64{2}) {
 		t.Errorf("events %v can be read, want 2", got)
@@ -146,17 +147,17 @@ func TestErasureIncludesCopies(t *testing.T) {
 	t.Parallel()
 	j := open(t, smallEventLog)
 	appendRouted(t, j, 2)
-	must(t, j.Enqueue(t.Context(), digestOf(1, 2)))
+	must(t, j.Work.Enqueue(t.Context(), digestOf(1, 2)))
 	must(t, j.Expire(t.Context(), afterEventAge()))
 	var listed []uint64
-	must(t, j.EachEvent(t.Context(), func(ev *event.Event) { listed = append(listed, ev.Seq) }))
+	must(t, j.Eraser.EachEvent(t.Context(), func(ev *event.Event) { listed = append(listed, ev.Seq) }))
 	if slices.Sort(listed); !slices.Equal(listed, []uint64{1, 2}) || firstEvent(t, j) != 3 {
 		t.Errorf("EachEvent lists %v, want the copies of 1 and 2", listed)
 	}
-	erased, err := j.Erase(t.Context(), journal.Selection{
+	erased, err := j.Eraser.Erase(t.Context(), eraser.Selection{
 		Event: func(ev *event.Event) bool { return ev.Seq == 2 }, Delivery: func(*event.Delivery) bool { return false },
 	}, false)
-	if got := storedEvents(t, j, 2); err != nil || erased != (journal.Erased{Events: 1}) || !slices.Equal(got, []uint64{1}) {
+	if got := storedEvents(t, j, 2); err != nil || erased != (eraser.Erased{Events: 1}) || !slices.Equal(got, []uint64{1}) {
 		t.Errorf("erased %+v, error %v; events %v can be read, want only 1", erased, err, got)
 	}
 }
@@ -177,7 +178,7 @@ func TestClusterRetention(t *testing.T) {
 	edge := openWith(t, cfg)
 	first := largeEvent(edge, 0)
 	awaitSuccess(t, "the first event", func() error { _, err := edge.Append(t.Context(), first); return err })
-	awaitSuccess(t, "the digest", func() error { return core.Enqueue(t.Context(), digestOf(1)) })
+	awaitSuccess(t, "the digest", func() error { return core.Work.Enqueue(t.Context(), digestOf(1)) })
 	awaitSuccess(t, "the mark", func() error { return core.PutOffset(t.Context(), 0, 1000) })
 	for range 150 {
 		mustAppend(t, edge, largeEvent(edge, 0))
@@ -196,7 +197,7 @@ func TestClusterRetention(t *testing.T) {
 	n.cfgs[back].MaxStore, n.cfgs[back].EventBytes = 60<<30, 0
 	n.start(back)
 	testkit.Eventually(t, "MaxStore to enlarge the event stream", func() (uint64, bool) {
-		size := stream(t, edge, "EV").MaxBytes
+		size := streamStatus(t, edge, "EV").MaxBytes
 		return size, size > 16<<30
 	})
 }

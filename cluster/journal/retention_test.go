@@ -12,6 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
+	"github.com/wedsync/wedsync/cluster/journal/retention"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -47,9 +49,9 @@ func firstEvent(t *testing.T, j *journal.Journal) uint64 {
 // afterEventAge returns a time at which all stored events are older than the default EventAge.
 func afterEventAge() time.Time { return time.Now().Add(73 * time.Hour) }
 
-func eventFill(t *testing.T, j *journal.Journal) journal.Fill {
+func eventFill(t *testing.T, j *journal.Journal) retention.Fill {
 	t.Helper()
-	fills, err := j.Fills(t.Context())
+	fills, err := j.Retention.Fills(t.Context())
 	must(t, err)
 	for _, f := range fills {
 		if f.Part == "events" {
@@ -57,7 +59,7 @@ func eventFill(t *testing.T, j *journal.Journal) journal.Fill {
 		}
 	}
 	t.Fatalf("the events are missing from %+v", fills)
-	return journal.Fill{}
+	return retention.Fill{}
 }
 
 func TestOnlyRoutedEventsExpire(t *testing.T) {
@@ -178,7 +180,7 @@ func TestLoweredSizeRemovesRoutedEvents(t *testing.T) {
 	cfg.EventBytes = 300_000
 	j = openWith(t, cfg)
 	must(t, j.CheckEvents(t.Context()))
-	if s := stream(t, j, "EV"); s.Bytes > 300_000 || s.Bytes < 200_000 {
+	if s := streamStatus(t, j, "EV"); s.Bytes > 300_000 || s.Bytes < 200_000 {
 		t.Errorf("the events use %d bytes, want a little less than 300,000", s.Bytes)
 	}
 }
@@ -219,7 +221,7 @@ func TestRestoreKeepsOldUnroutedEvents(t *testing.T) {
 	mustAppend(t, j, newEvent("a:b"))
 	stored := time.Now()
 	f := backUp(t, j, false)
-	m, err := journal.ParseManifest(f[journal.ManifestFile].Bytes())
+	m, err := backup.ParseManifest(f[backup.ManifestFile].Bytes())
 	must(t, err)
 	const age = 100 * time.Millisecond // the minimum
 	for i, s := range m.Streams {
@@ -231,8 +233,8 @@ func TestRestoreKeepsOldUnroutedEvents(t *testing.T) {
 	must(t, err)
 	testkit.EventuallyEqual(t, "the event to pass the age limit", true, func() bool { return time.Since(stored) > age })
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
-	must(t, f.with(journal.ManifestFile, data).restore(t, cfg))
-	if n := stream(t, openWith(t, cfg), "EV").Messages; n != 1 {
+	must(t, f.with(backup.ManifestFile, data).restore(t, cfg))
+	if n := streamStatus(t, openWith(t, cfg), "EV").Messages; n != 1 {
 		t.Errorf("the restored log has %d events, want 1", n)
 	}
 }
@@ -259,7 +261,7 @@ func TestRemovalDuringBackup(t *testing.T) {
 		t.Errorf("the restored log starts at %d, want 3", first)
 	}
 	must(t, j.Expire(t.Context(), afterEventAge()))
-	if n := stream(t, j, "EV").Messages; n != 0 {
+	if n := streamStatus(t, j, "EV").Messages; n != 0 {
 		t.Errorf("an open event that no longer exists keeps %d events from expiring", n)
 	}
 }

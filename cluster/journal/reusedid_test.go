@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 )
 
 func TestAReusedIDIsRefused(t *testing.T) {
@@ -42,7 +43,7 @@ func checkReusedID(t *testing.T, first, second *journal.Journal) {
 		"payload and channels": with(kind, `{}`, "new:1", "new:2", "a:2", "new:3"),
 	} {
 		stored, err := second.AppendAll(ctx, events)
-		if _, reused := errors.AsType[*journal.ReusedIDError](err); !reused || len(stored) > 0 {
+		if _, reused := errors.AsType[*eventlog.ReusedIDError](err); !reused || len(stored) > 0 {
 			t.Errorf("another %s: got %v, %v; want a ReusedIDError", name, stored, err)
 		}
 	}

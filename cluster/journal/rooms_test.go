@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -20,9 +20,9 @@ func TestClusterRooms(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 4*within)
 	defer cancel()
 	natstest.Listen(t, n.client(1), "node.rooms.occupant.*") // an operator's subscription, which never responds
-	var all []*journal.Rooms
+	var all []*bus.Rooms
 	for i, j := range append(n.nodes[:], openWith(t, n.edgeConfig())) {
-		topic, err := j.Join(ctx, "rooms", func([]byte) {}, func() [][]byte { return nil })
+		topic, err := j.Bus.Join(ctx, "rooms", func([]byte) {}, func() [][]byte { return nil })
 		must(t, err)
 		rooms := topic.Rooms(fmt.Sprint(i), func([]byte) {})
 		t.Cleanup(rooms.Close)

@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // seqs returns the sequences of the next n events.
@@ -128,7 +129,7 @@ func TestUndecodableRoutingProgress(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	j, _ := relayed(t, n, "a")
-	lease := mustClaim(t, j, journal.ShardLease(0))
+	lease := mustClaim(t, j, shards.ShardLease(0))
 	for mark, want := range map[string]error{
 		`{`: nil, `{"v":99,"next":1}`: journal.ErrNewer,
 		`{"v":1,"next":3,"open":[3]}`: journal.ErrForeign, `{"v":1,"next":3,"open":[2,1]}`: journal.ErrForeign,

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"path/filepath"
 
+	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/backup"
 	"github.com/wedsync/wedsync/cluster/journal/internal/durability"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
 )
@@ -35,7 +35,7 @@ func SalvageWith(ctx context.Context, cfg Config, review func(context.Context, *
 	var plan *assets.SalvagePlan
 	err = withDirectory(cfg, func(j *Journal) error {
 		j.startup.waitFor("the verification of the log's files")
-		err := backup.SalvageFiles(ctx, j.catalog, j.checker)
+		err := backup.SalvageFiles(ctx, j.catalog, j.Integrity)
 		plan = j.catalog.Marker.Salvage
 		return err
 	})
@@ -55,9 +55,9 @@ func SalvageWith(ctx context.Context, cfg Config, review func(context.Context, *
 		err = review(ctx, j)
 	}
 	if err == nil {
-		s.LostWeddings, err = weddingstore.Lost(ctx, j.weddings.weddingRecords)
+		s.LostWeddings, err = weddingstore.Lost(ctx, j.weddings.Store)
 	}
-	if err := errors.Join(err, durability.SyncStore(j.dir, j.watchdog.Fsync), j.shut()); err != nil {
+	if err := errors.Join(err, durability.SyncStore(j.dir, j.Health.Fsync), j.shut()); err != nil {
 		return s, err
 	}
 	return s, withDirectory(cfg, func(j *Journal) error { // last, so that a repeat still reports the losses

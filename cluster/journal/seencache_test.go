@@ -16,7 +16,7 @@ func TestSeenCacheReadsOnlyChanges(t *testing.T) {
 		_, err := seen.Put(t.Context(), key, data)
 		must(t, err)
 	}
-	c, large := j.SeenCache("inbox."), bytes.Repeat([]byte("x"), 4000)
+	c, large := j.Buckets.SeenCache("inbox."), bytes.Repeat([]byte("x"), 4000)
 	for _, size := range []int{3, 50} {
 		for i := range size {
 			put(fmt.Sprint("inbox.i", i), large)

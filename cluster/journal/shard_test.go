@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -22,7 +23,7 @@ func TestShardOfIsFixed(t *testing.T) {
 	if j.Shards() != 8 {
 		t.Errorf("there are %d shards, want 8", j.Shards())
 	}
-	lease := mustClaim(t, j, journal.ShardLease(3))
+	lease := mustClaim(t, j, shards.ShardLease(3))
 	for _, n := range []int{-1, 2, 8} {
 		if _, err := j.Shard(t.Context(), n, lease); err == nil {
 			t.Errorf("shard %d was taken over with the lease of shard 3", n)
@@ -61,7 +62,7 @@ func TestTakeOver(t *testing.T) {
 		shard := j.ShardOf("crm")
 		s := mustShard(t, j, shard)
 		for i := range total {
-			if err := j.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
+			if err := j.Work.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -113,7 +114,7 @@ func TestTakeOverAfterAcks(t *testing.T) {
 		shard := j.ShardOf("crm")
 		s := mustShard(t, j, shard)
 		for i := range count {
-			if err := j.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
+			if err := j.Work.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -194,7 +195,7 @@ func TestRestartKeepsEverything(t *testing.T) {
 	at := mustAppend(t, j, ev)
 	shard := j.ShardOf("crm")
 	for i := range 6 {
-		if err := j.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
+		if err := j.Work.Enqueue(t.Context(), newDelivery(uint64(i+1), "crm")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -267,7 +268,7 @@ func TestUndecodableMessagesAreSkipped(t *testing.T) {
 		n.put("rec", garbage)
 	}
 	for _, err := range []error{
-		j.Enqueue(t.Context(), newDelivery(1, "crm")),
+		j.Work.Enqueue(t.Context(), newDelivery(1, "crm")),
 		park(t, j, newDelivery(2, "crm")),
 		j.Record(t.Context(), "", newRecord("x")),
 	} {

@@ -7,7 +7,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
 
 // startup tracks the current step of opening the log. Unlike logerr.Retry, it also reports a step that never returns.

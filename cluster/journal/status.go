@@ -5,29 +5,28 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/internal/retention"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/retention"
 )
 
 // Status is a snapshot of the log's state.
 type Status struct {
-	Epoch       string         `json:"epoch"`
-	Store       string         `json:"store"` // directory or URL
-	Mode        string         `json:"mode"`  // "standalone", "cluster" or "external"
-	Streams     []StreamStatus `json:"streams"`
-	Shards      []ShardStatus  `json:"shards"`
-	Retention   Retention      `json:"retention"`
-	DiskFree    int64          `json:"diskFree,omitempty"` // free bytes on the embedded store's disk
-	Undecodable uint64         `json:"undecodable"`        // stored messages that could not be decoded, since Open
-	LiveMissed  uint64         `json:"liveMissed"`         // live entries dropped because a listener was too slow, since Open
+	Epoch       string                `json:"epoch"`
+	Store       string                `json:"store"` // directory or URL
+	Mode        string                `json:"mode"`  // "standalone", "cluster" or "external"
+	Streams     []layout.StreamStatus `json:"streams"`
+	Shards      []ShardStatus         `json:"shards"`
+	Retention   retention.Retention   `json:"retention"`
+	DiskFree    int64                 `json:"diskFree,omitempty"` // free bytes on the embedded store's disk
+	Undecodable uint64                `json:"undecodable"`        // stored messages that could not be decoded, since Open
+	LiveMissed  uint64                `json:"liveMissed"`         // live entries dropped because a listener was too slow, since Open
 }
 
 // ShardStatus is the backlog of a shard, including work that was handed out but not yet acknowledged.
 type ShardStatus struct {
 	Shard       int    `json:"shard"`
 	RouteLag    uint64 `json:"routeLag"`    // events
-	DeliveryLag uint64 `json:"deliveryLag"` // deliveries in the work queue, excluding held ones
+	DeliveryLag uint64 `json:"deliveryLag"` // deliveries in the work queue, excluding scheduled ones
 }
 
 // statusAtOnce is how many shards Status queries concurrently.
@@ -40,17 +39,17 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 		Undecodable: j.conns.Undecodable.Load(), LiveMissed: j.hub.Dropped(),
 		Shards: make([]ShardStatus, j.Shards()),
 	}
-	if j.watchdog.Disk != nil {
-		s.DiskFree = j.watchdog.Disk.Available()
+	if j.Health.Disk != nil {
+		s.DiskFree = j.Health.Disk.Available()
 	}
 	var err error
 	if s.Streams, err = j.catalog.Statuses(ctx); err != nil {
 		return Status{}, err
 	}
-	if s.Retention, err = j.retention.Actual(ctx, time.Now()); err != nil {
+	if s.Retention, err = j.Retention.Actual(ctx, time.Now()); err != nil {
 		return Status{}, err
 	}
-	bundles := j.offsets.CachedBundles()
+	bundles := j.Routing.CachedBundles()
 	g, asking := job.WithContext(ctx)
 	g.SetLimit(statusAtOnce)
 	for i := range s.Shards {
@@ -58,7 +57,7 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 			shard := &s.Shards[i]
 			shard.Shard = i
 			var err error
-			if shard.RouteLag, err = j.offsets.RouteLag(asking, i, bundles); err == nil {
+			if shard.RouteLag, err = j.Routing.RouteLag(asking, i, bundles); err == nil {
 				shard.DeliveryLag, err = j.jet.CountFrom(asking, layout.Work, layout.WorkOf(i), 1)
 			}
 			return err
@@ -74,20 +73,3 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 // Otherwise the error names a message that is still unread. Events and queue entries count as passed on when the caller of
 // NextEvents or NextQueued asks for more.
 func (j *Journal) CaughtUp(ctx context.Context) error { return j.cursors.CaughtUp(ctx) }
-
-// StreamStatus is the state of one stream. Names that start with "KV_" are buckets.
-type StreamStatus = assets.StreamStatus
-
-// Retention describes how long the log actually keeps events.
-type Retention = retention.Retention
-
-// Fill describes how full one part of the log is.
-type Fill = retention.Fill
-
-// Fills reports how full each part of the log is. The result may be up to two seconds old.
-func (j *Journal) Fills(ctx context.Context) ([]Fill, error) { return j.retention.Fills(ctx) }
-
-// CurrentFills is like Fills, but its result reflects every write that has finished.
-func (j *Journal) CurrentFills(ctx context.Context) ([]Fill, error) {
-	return j.retention.CurrentFills(ctx)
-}

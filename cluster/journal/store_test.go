@@ -16,6 +16,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -65,7 +66,7 @@ func refused(t *testing.T, cfg journal.Config, want error, words ...string) {
 	t.Helper()
 	before := tree(t, cfg.Dir)
 	_, err := journal.Open(t.Context(), cfg)
-	var store *journal.StoreError
+	var store *logerr.StoreError
 	if !errors.Is(err, want) || !errors.As(err, &store) || store.Path != cfg.Dir || store.Do == "" {
 		t.Fatalf("%v; want a *StoreError for %s that is %v and says what to do", err, cfg.Dir, want)
 	}
@@ -176,7 +177,7 @@ func TestDirectoryThatCannotBeUsed(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "file")
 	write(t, file, "x")
-	var store *journal.StoreError
+	var store *logerr.StoreError
 	for _, dir := range []string{file, filepath.Join(file, "below")} {
 		if _, err := journal.Open(t.Context(), journal.Config{Dir: dir}); !errors.As(err, &store) || store.Path != dir {
 			t.Errorf("%s: %v, want a *StoreError", dir, err)
@@ -248,7 +249,7 @@ func TestShardCountIsKept(t *testing.T) {
 	}
 	closeJournal(t, j)
 	_, err := journal.Open(t.Context(), journal.Config{Dir: dir, Shards: 8, Logger: logger(t)})
-	var count *journal.ShardCountError
+	var count *logerr.ShardCountError
 	if !errors.As(err, &count) || count.Stored != 3 || count.Wanted != 8 || count.Path != dir || !strings.Contains(err.Error(), "set the shard count to 3") {
 		t.Errorf("opening it with 8: %v, want a *ShardCountError", err)
 	}
@@ -286,7 +287,7 @@ func TestEveryPartCanBeEnlarged(t *testing.T) {
 	cfg.MaxStore *= 3
 	j = openWith(t, cfg)
 	for _, s := range before {
-		if after := stream(t, j, s.Name).MaxBytes; after < 2*s.MaxBytes {
+		if after := streamStatus(t, j, s.Name).MaxBytes; after < 2*s.MaxBytes {
 			t.Errorf("%s grew from %d to %d bytes in a store of three times the size", s.Name, s.MaxBytes, after)
 		}
 	}
@@ -315,11 +316,11 @@ func TestSmallerSizesDeleteNothing(t *testing.T) {
 	if _, err := kv.Put(t.Context(), "k", bytes.Repeat([]byte("x"), 100_000)); err != nil {
 		t.Fatal(err)
 	}
-	before := stream(t, j, "EV")
+	before := streamStatus(t, j, "EV")
 	closeJournal(t, j)
 	cfg.MaxStore, cfg.EventBytes = 80<<20, 10_000
 	j = openWith(t, cfg)
-	if after := stream(t, j, "EV"); after.Messages != before.Messages || after.FirstSeq != 1 || after.MaxBytes != before.Bytes {
+	if after := streamStatus(t, j, "EV"); after.Messages != before.Messages || after.FirstSeq != 1 || after.MaxBytes != before.Bytes {
 		t.Errorf("the events were %+v, are %+v; want the same, in a stream that takes no more", before, after)
 	}
 	if _, err := j.Append(t.Context(), newEvent("a:b")); !errors.Is(err, journal.ErrFull) {

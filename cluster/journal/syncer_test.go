@@ -192,23 +192,23 @@ func TestWorkIsSyncedAfterItsEvent(t *testing.T) {
 			j, disk := openOnFakeDisk(t, always)
 			ctx := t.Context()
 			inOrder := func(ds ...*event.Delivery) error {
-				_, err := j.Queue("crm").Append(ctx, "", ds)
+				_, err := j.Work.Queue("crm").Append(ctx, "", ds)
 				return err
 			}
 			for _, c := range []struct {
 				name, stream string
 				write        func(a, b *event.Delivery) error
 			}{
-				{"singly", "DL", func(a, b *event.Delivery) error { return j.Enqueue(ctx, a, b) }},
+				{"singly", "DL", func(a, b *event.Delivery) error { return j.Work.Enqueue(ctx, a, b) }},
 				{"in a batch", "DL", func(a, b *event.Delivery) error { return inOrder(a, b) }},
 				{"after a refused batch", "DL", func(a, b *event.Delivery) error { return inOrder(a, a, b) }},
 				{"appended to a queue", "DL", func(a, b *event.Delivery) error {
-					_, err := j.Queue(a.Integration).Append(ctx, "id", []*event.Delivery{a, b})
+					_, err := j.Work.Queue(a.Integration).Append(ctx, "id", []*event.Delivery{a, b})
 					return err
 				}},
 				{"held", "DL", func(_, b *event.Delivery) error {
 					b.NotBefore = time.Now().Add(time.Hour)
-					return j.Enqueue(ctx, b)
+					return j.Work.Enqueue(ctx, b)
 				}},
 				{"dead letter", "DEAD", func(_, b *event.Delivery) error { return j.AddDeadLetter(ctx, &event.DeadLetter{Delivery: *b}) }},
 			} {
@@ -230,7 +230,7 @@ func TestWorkIsNotWrittenBeforeItsEventIsSynced(t *testing.T) {
 	d := newDelivery(mustAppend(t, j, newEvent("a:b")).Seq, "crm")
 	started, release := disk.block(t)
 	done := make(chan error, 1)
-	go func() { done <- j.Enqueue(t.Context(), d) }()
+	go func() { done <- j.Work.Enqueue(t.Context(), d) }()
 	<-started
 	if n := storedIn(t, j, "DL"); n != 0 {
 		t.Errorf("the work stream has %d messages while the event is being synced, want 0", n)
@@ -298,8 +298,8 @@ func TestFailedSyncStopsTheLog(t *testing.T) {
 	if _, err := j.Append(t.Context(), ev); !errors.Is(err, journal.ErrUnavailable) {
 		t.Errorf("Append of the same event after the disk has recovered: %v, want ErrUnavailable", err)
 	}
-	testkit.EventuallyEqual(t, "the log has stopped", true, func() bool { return errors.Is(j.Refuses(), journal.ErrStopped) })
-	if err := j.Refuses(); !strings.Contains(err.Error(), "restart the machine") {
+	testkit.EventuallyEqual(t, "the log has stopped", true, func() bool { return errors.Is(j.Health.Refuses(), journal.ErrStopped) })
+	if err := j.Health.Refuses(); !strings.Contains(err.Error(), "restart the machine") {
 		t.Errorf("Refuses: %v, want the remedy", err)
 	}
 	if err := j.Vitals().SyncErr; !errors.Is(err, syscall.EIO) {
@@ -311,7 +311,7 @@ func TestFailedSyncLeavesNoDeliveryDurable(t *testing.T) {
 	t.Parallel()
 	j, disk := openOnFakeDisk(t, false)
 	disk.intercept(func(string) error { return syscall.EIO })
-	if stored, err := j.Queue("crm").Append(t.Context(), "", []*event.Delivery{newDelivery(0, "crm")}); len(stored) != 0 || !errors.Is(err, syscall.EIO) {
+	if stored, err := j.Work.Queue("crm").Append(t.Context(), "", []*event.Delivery{newDelivery(0, "crm")}); len(stored) != 0 || !errors.Is(err, syscall.EIO) {
 		t.Errorf("EnqueueInOrder = %d, %v; want 0 and EIO", stored, err)
 	}
 }

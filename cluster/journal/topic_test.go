@@ -11,11 +11,12 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 )
 
 // subscriber is a node that has joined a topic.
 type subscriber struct {
-	topic *journal.Topic
+	topic *bus.Topic
 	heard chan string
 }
 
@@ -25,7 +26,7 @@ func join(t *testing.T, j *journal.Journal, knows ...string) subscriber {
 	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()
 	var err error
-	n.topic, err = j.Join(ctx, "test", func(data []byte) { n.heard <- string(data) }, func() (messages [][]byte) {
+	n.topic, err = j.Bus.Join(ctx, "test", func(data []byte) { n.heard <- string(data) }, func() (messages [][]byte) {
 		for _, k := range knows {
 			messages = append(messages, []byte(k))
 		}
@@ -80,7 +81,7 @@ func TestTopic(t *testing.T) {
 	if len(a.heard) != 0 {
 		t.Error("a node received messages after Leave")
 	}
-	if err := b.topic.Tell(make([]byte, journal.MaxTold+1)); !errors.Is(err, journal.ErrTooLarge) {
+	if err := b.topic.Tell(make([]byte, bus.MaxTold+1)); !errors.Is(err, journal.ErrTooLarge) {
 		t.Errorf("too much: %v, want ErrTooLarge", err)
 	}
 }
@@ -103,7 +104,7 @@ func TestTopicWithoutAnswer(t *testing.T) {
 		}
 		j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5)})
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-		topic, err := j.Join(ctx, "test", func([]byte) { t.Errorf("%s: received an unexpected message", name) }, func() [][]byte { return nil })
+		topic, err := j.Bus.Join(ctx, "test", func([]byte) { t.Errorf("%s: received an unexpected message", name) }, func() [][]byte { return nil })
 		cancel()
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
@@ -113,7 +114,7 @@ func TestTopicWithoutAnswer(t *testing.T) {
 			t.Fatal(err)
 		}
 		closeJournal(t, j)
-		if _, err := j.Join(t.Context(), "test", nil, nil); !errors.Is(err, journal.ErrClosed) {
+		if _, err := j.Bus.Join(t.Context(), "test", nil, nil); !errors.Is(err, journal.ErrClosed) {
 			t.Errorf("a closed log: %v, want ErrClosed", err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -31,7 +32,7 @@ func addLetter(t *testing.T, j *journal.Journal, number int, integration string,
 }
 
 // awaitUsage waits for a measurement, because a lagging replica may still have a removed entry.
-func awaitUsage(t *testing.T, u *journal.Usage, want map[string]int64, integrations ...string) {
+func awaitUsage(t *testing.T, u *workqueue.Usage, want map[string]int64, integrations ...string) {
 	t.Helper()
 	testkit.Eventually(t, "the expected usage", func() (map[string]int64, bool) {
 		got, err := u.Measure(t.Context(), integrations)
@@ -40,19 +41,19 @@ func awaitUsage(t *testing.T, u *journal.Usage, want map[string]int64, integrati
 	})
 }
 
-func TestQueueUsageCountsQueuedParkedAndHeld(t *testing.T) {
+func TestQueueUsageCountsQueuedParkedAndScheduled(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	queued, parked, held := newDelivery(1, "florist"), newDelivery(2, "florist"), newHeld(3, "band", "", time.Now().Add(time.Hour))
-	enqueue(t, j, queued, held, newDelivery(4, "other"))
+	queued, parked, scheduled := newDelivery(1, "florist"), newDelivery(2, "florist"), newScheduled(3, "band", "", time.Now().Add(time.Hour))
+	enqueue(t, j, queued, scheduled, newDelivery(4, "other"))
 	must(t, park(t, j, parked))
-	u := j.QueueUsage()
-	want := map[string]int64{"florist": encodedSize(t, queued) + encodedSize(t, parked), "band": encodedSize(t, held)}
+	u := j.Work.QueueUsage()
+	want := map[string]int64{"florist": encodedSize(t, queued) + encodedSize(t, parked), "band": encodedSize(t, scheduled)}
 	awaitUsage(t, u, want, "florist", "band", "idle")
 
 	backlog, err := j.ParkedNext(t.Context(), "florist", 0, 1)
 	must(t, err)
-	must(t, j.Unpark(t.Context(), backlog[0].Seq))
+	must(t, j.Work.Remove(t.Context(), backlog[0].Seq))
 	want["florist"] = encodedSize(t, queued)
 	awaitUsage(t, u, want, "florist", "band", "idle")
 	if _, _, err := u.Evict(t.Context(), 1, 0, nil); err == nil {
@@ -76,7 +77,7 @@ func TestClusterUsageSeesOtherNodes(t *testing.T) {
 // Entries of different sizes are removed from the start, the middle and the end, while others are added.
 func checkUsageFollowsRemovals(t *testing.T, writer, reader *journal.Journal) {
 	t.Helper()
-	u, sizes, sum := reader.DeadUsage(), []int64{0}, int64(0) // sizes by sequence
+	u, sizes, sum := reader.Work.DeadUsage(), []int64{0}, int64(0) // sizes by sequence
 	add := func() {
 		size := addLetter(t, writer, len(sizes), "florist", 37*len(sizes))
 		sizes, sum = append(sizes, size), sum+size
@@ -103,7 +104,7 @@ func TestEvictRemovesTheOldestAfterRecordingThem(t *testing.T) {
 		want[id] += sizes[i]
 	}
 	delete(want, "other")
-	u := j.DeadUsage()
+	u := j.Work.DeadUsage()
 	awaitUsage(t, u, want, "florist", "band")
 
 	refused := errors.New("no record")

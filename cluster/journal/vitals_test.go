@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -19,7 +20,7 @@ func TestClusterExcludesAnUnfitNode(t *testing.T) {
 	t.Parallel()
 	ring, err := cluster.NewKeyring(nil, cluster.GenerateKey())
 	must(t, err)
-	var disks sync.Mutex // held to stall the probes
+	var disks sync.Mutex // scheduled to stall the probes
 	n := startTrio(t, func(c *journal.Config) {
 		c.Logger = zerolog.Nop() // refused handshakes are errors
 		c.Cluster.TLS = ring.TLS(c.Node)
@@ -33,7 +34,7 @@ func TestClusterExcludesAnUnfitNode(t *testing.T) {
 	edge, err := journal.Open(t.Context(), cfg)
 	must(t, err)
 	defer closeJournal(t, edge)
-	exclude := func(e journal.Exclusion) { n.each(func(i int) { n.nodes[i].Exclude(e) }) }
+	exclude := func(e nodehealth.Exclusion) { n.each(func(i int) { n.nodes[i].Health.Exclude(e) }) }
 	awaitAppend := func(j *journal.Journal) {
 		t.Helper()
 		testkit.EventuallyEqual(t, "an append", nil, func() error {
@@ -50,11 +51,11 @@ func TestClusterExcludesAnUnfitNode(t *testing.T) {
 	release()
 	testkit.EventuallyEqual(t, "the stall", false, stalled)
 
-	exclude(journal.Exclusion{Unfit: names})
+	exclude(nodehealth.Exclusion{Unfit: names})
 	testkit.EventuallyEqual(t, "whether the unfit node leads", false, func() bool { return unfit.Vitals().Leader })
 	awaitAppend(unfit)
 
-	exclude(journal.Exclusion{Unfit: names, CutOff: names})
+	exclude(nodehealth.Exclusion{Unfit: names, CutOff: names})
 	testkit.EventuallyEqual(t, "whether it is alone", true, func() bool { return slices.Equal(unfit.Vitals().Routes, names) })
 	if _, err := unfit.Append(t.Context(), newEvent("a:b")); !errors.Is(err, journal.ErrUnavailable) {
 		t.Errorf("an append on the node that is cut off: %v, want ErrUnavailable", err)
@@ -64,10 +65,10 @@ func TestClusterExcludesAnUnfitNode(t *testing.T) {
 	testkit.EventuallyEqual(t, "whether it is behind", true, behind)
 	testkit.EventuallyEqual(t, "whether it may stand for election", false, unfit.MayStandForElection)
 
-	exclude(journal.Exclusion{Unfit: names})
+	exclude(nodehealth.Exclusion{Unfit: names})
 	testkit.EventuallyEqual(t, "whether it is behind", false, behind)
 	testkit.EventuallyEqual(t, "whether it may stand for election", true, unfit.MayStandForElection)
-	exclude(journal.Exclusion{})
+	exclude(nodehealth.Exclusion{})
 	testkit.EventuallyEqual(t, "its routes", 3, func() int { return len(unfit.Vitals().Routes) })
 	awaitAppend(unfit)
 }
@@ -89,10 +90,10 @@ func TestLongSingleNodeReportsAStalledDisk(t *testing.T) {
 		_, err := j.Append(t.Context(), newEvent("a:b"))
 		appended <- err
 	}()
-	testkit.EventuallyEqual(t, "whether the log is unavailable", true, func() bool { return errors.Is(j.Refuses(), journal.ErrUnavailable) })
+	testkit.EventuallyEqual(t, "whether the log is unavailable", true, func() bool { return errors.Is(j.Health.Refuses(), journal.ErrUnavailable) })
 	release()
 	must(t, <-appended)
-	testkit.EventuallyEqual(t, "its error", nil, j.Refuses)
+	testkit.EventuallyEqual(t, "its error", nil, j.Health.Refuses)
 }
 
 func syncUnlessLocked(disk *sync.Mutex) func(*os.File) error {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -23,7 +25,7 @@ type follower struct {
 	changes int
 }
 
-func follow(t *testing.T, b *journal.Bucket) *follower {
+func follow(t *testing.T, b *buckets.Bucket) *follower {
 	t.Helper()
 	f, ready, ended := &follower{values: map[string]string{}}, make(chan struct{}), make(chan error, 1)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -38,7 +40,7 @@ func follow(t *testing.T, b *journal.Bucket) *follower {
 	return f
 }
 
-func (f *follower) change(c journal.Change) {
+func (f *follower) change(c stream.Change) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.changes++

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -105,7 +106,7 @@ func TestWeddingsAreBackedUp(t *testing.T) {
 		t.Errorf("restoring a backup that lost its weddings: %v, want ErrForeign", err)
 	}
 	var earlier struct{ Streams []struct{ Name string } } // earlier releases reject other streams in this list
-	must(t, json.Unmarshal(online[journal.ManifestFile].Bytes(), &earlier))
+	must(t, json.Unmarshal(online[backup.ManifestFile].Bytes(), &earlier))
 	if names := fmt.Sprint(earlier.Streams); strings.Contains(names, "WED") {
 		t.Errorf("the manifest's streams are %s", names)
 	}

@@ -6,9 +6,9 @@ import (
 	"encoding/base64"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddinglog"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
 // DropWeddingStreams makes the log look like that of an earlier release.
@@ -38,9 +38,9 @@ func (j *Journal) NewestRecord(ctx context.Context, id string) (uint64, error) {
 // WeddingsOfNode returns the store as a node sees it that has learned of format 2, or has not.
 func (j *Journal) WeddingsOfNode(upgraded bool) *weddingstore.Store {
 	return weddingstore.New(weddingstore.Config{
-		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk},
+		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk},
 		Client: j.jet, Pub: j.conns.Pub, Node: j.conns.ID, Logger: j.log, Upgraded: func() bool { return upgraded },
-		Unreadable: j.checker.NoteUnreadable, Damaged: j.checker.Damaged,
+		Unreadable: j.Integrity.NoteUnreadable, Damaged: j.Integrity.Damaged,
 	})
 }
 

@@ -37,7 +37,7 @@ func TestWeddingsCanBeRemovedWhenFull(t *testing.T) {
 			t.Fatalf("after %d weddings: %v and %v, want ErrFull", i, record, entry)
 		}
 	}
-	fills, err := j.Fills(ctx)
+	fills, err := j.Retention.Fills(ctx)
 	must(t, err)
 	for _, f := range fills {
 		if want := f.Part == "weddings" || f.Part == "wedding-index"; f.Full != want {

@@ -11,13 +11,14 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // enqueueRange enqueues one delivery for each event sequence in the inclusive range.
 func enqueueRange(t *testing.T, j *journal.Journal, from, to int) {
 	t.Helper()
 	for i := from; i <= to; i++ {
-		if err := j.Enqueue(t.Context(), newDelivery(uint64(i), "crm")); err != nil {
+		if err := j.Work.Enqueue(t.Context(), newDelivery(uint64(i), "crm")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -81,7 +82,7 @@ func TestBacklog(t *testing.T) {
 		for i := range count {
 			d := newDelivery(uint64(i+1), "crm")
 			d.Body = body
-			must(t, j.Enqueue(t.Context(), d))
+			must(t, j.Work.Enqueue(t.Context(), d))
 		}
 		if got := numbers(t, mustShard(t, j, j.ShardOf("crm")), count); !slices.Equal(got, upTo(count)) {
 			t.Errorf("%d come: %v", len(got), got)
@@ -98,7 +99,7 @@ func TestFinishedDeliveriesAreRemovedTogether(t *testing.T) {
 		s := mustShard(t, j, j.ShardOf("crm"))
 		must(t, ackAll(deliveries(t, s, 200)[1:]))
 		s.Close()
-		if n := stream(t, j, "DL").Messages; n != 1 {
+		if n := streamStatus(t, j, "DL").Messages; n != 1 {
 			t.Errorf("%d are in the log, want the one that is not done", n)
 		}
 	})
@@ -113,7 +114,7 @@ func TestDeliveriesSurviveConsumerLoss(t *testing.T) {
 	sent := 0
 	expect := func(what string) {
 		t.Helper()
-		awaitSuccess(t, "Enqueue", func() error { return j.Enqueue(t.Context(), newDelivery(uint64(sent+1), "crm")) })
+		awaitSuccess(t, "Enqueue", func() error { return j.Work.Enqueue(t.Context(), newDelivery(uint64(sent+1), "crm")) })
 		enqueueRange(t, j, sent+2, sent+3)
 		if got := numbers(t, s, 3); !slices.Equal(got, upTo(sent + 3)[sent:]) {
 			t.Errorf("%s: %v come after %d", what, got, sent)
@@ -133,7 +134,7 @@ func TestDeliveriesSurviveConsumerLoss(t *testing.T) {
 		_, err := j.Status(t.Context())
 		return err
 	})
-	if n := stream(t, j, "DL").Messages; n != uint64(sent) {
+	if n := streamStatus(t, j, "DL").Messages; n != uint64(sent) {
 		t.Errorf("%d are in the log, want %d", n, sent)
 	}
 }
@@ -182,7 +183,7 @@ func TestFormerOwnerCanAcknowledge(t *testing.T) {
 	s := mustShard(t, a, shard)
 	enqueueRange(t, a, 1, 4)
 	old := deliveries(t, s, 4)
-	if err := mustClaim(t, a, journal.ShardLease(shard)).Release(t.Context()); err != nil {
+	if err := mustClaim(t, a, shards.ShardLease(shard)).Release(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	s.Close()
@@ -190,7 +191,7 @@ func TestFormerOwnerCanAcknowledge(t *testing.T) {
 	next := mustShard(t, b, shard)
 	works := deliveries(t, next, 3)
 	mustAck(t, old[1]) // after the redelivery
-	if n := stream(t, b, "DL").Messages; n != 2 {
+	if n := streamStatus(t, b, "DL").Messages; n != 2 {
 		t.Errorf("%d deliveries are stored, want the 2 unfinished ones", n)
 	}
 	for _, w := range append(works, old...) {

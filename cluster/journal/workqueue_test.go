@@ -21,11 +21,11 @@ func TestEnqueueTwiceStoresOnce(t *testing.T) {
 		addressed := *newDelivery(7, "slack")
 		addressed.Recipient, addressed.ID = "#weddings", event.AddressedID(addressed.ID, "#weddings")
 		for range 2 {
-			if err := j.Enqueue(t.Context(), d, &replay, newDelivery(7, "slack"), newDelivery(8, "crm"), &addressed); err != nil {
+			if err := j.Work.Enqueue(t.Context(), d, &replay, newDelivery(7, "slack"), newDelivery(8, "crm"), &addressed); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if n := stream(t, j, "DL").Messages; n != 5 {
+		if n := streamStatus(t, j, "DL").Messages; n != 5 {
 			t.Errorf("%d deliveries are stored, want 5", n)
 		}
 		got := deliveries(t, mustShard(t, j, j.ShardOf("crm")), 3)
@@ -39,10 +39,10 @@ func TestEnqueueTwiceStoresOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		awaitQueued(t, j, 4)
-		if err := j.Enqueue(t.Context(), d); err != nil {
+		if err := j.Work.Enqueue(t.Context(), d); err != nil {
 			t.Fatal(err)
 		}
-		if n := stream(t, j, "DL").Messages; n != 4 {
+		if n := streamStatus(t, j, "DL").Messages; n != 4 {
 			t.Error("a delivery that was done was enqueued again")
 		}
 	})
@@ -56,7 +56,7 @@ func TestEnqueueManyKeepsOrder(t *testing.T) {
 	for i := range ds {
 		ds[i] = newDelivery(uint64(i+1), "crm")
 	}
-	if err := j.Enqueue(t.Context(), ds...); err != nil {
+	if err := j.Work.Enqueue(t.Context(), ds...); err != nil {
 		t.Fatal(err)
 	}
 	for i, w := range deliveries(t, mustShard(t, j, j.ShardOf("crm")), total) {
@@ -64,7 +64,7 @@ func TestEnqueueManyKeepsOrder(t *testing.T) {
 			t.Fatalf("delivery %d comes as number %d", w.Delivery.EventSeq, i+1)
 		}
 	}
-	if err := j.Enqueue(t.Context()); err != nil {
+	if err := j.Work.Enqueue(t.Context()); err != nil {
 		t.Errorf("enqueueing nothing: %v", err)
 	}
 }
@@ -81,13 +81,13 @@ func TestConcurrentLargeEnqueues(t *testing.T) {
 			for i := range ds {
 				ds[i] = newDelivery(uint64(caller*each+i+1), fmt.Sprint("crm-", caller))
 			}
-			if err := j.Enqueue(t.Context(), ds...); err != nil {
+			if err := j.Work.Enqueue(t.Context(), ds...); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	wg.Wait()
-	if n := stream(t, j, "DL").Messages; n != callers*each {
+	if n := streamStatus(t, j, "DL").Messages; n != callers*each {
 		t.Errorf("%d deliveries are stored, want %d", n, callers*each)
 	}
 }
@@ -96,10 +96,10 @@ func TestWorkRefusesBadIDs(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	for _, id := range []string{"", "*", "a.b", ">", strings.Repeat("x", 65)} {
-		if err := j.Enqueue(t.Context(), newDelivery(1, "ok"), newDelivery(1, id)); err == nil {
+		if err := j.Work.Enqueue(t.Context(), newDelivery(1, "ok"), newDelivery(1, id)); err == nil {
 			t.Errorf("Enqueue takes integration %q", id)
 		}
-		if _, err := j.Queue(id).Append(t.Context(), "", []*event.Delivery{newDelivery(1, id)}); err == nil {
+		if _, err := j.Work.Queue(id).Append(t.Context(), "", []*event.Delivery{newDelivery(1, id)}); err == nil {
 			t.Errorf("Append takes integration %q", id)
 		}
 		if err := j.AddDeadLetter(t.Context(), &event.DeadLetter{Delivery: *newDelivery(1, id)}); err == nil {
@@ -111,7 +111,7 @@ func TestWorkRefusesBadIDs(t *testing.T) {
 	}
 	bad := newDelivery(1, "crm")
 	bad.Body = []byte("{")
-	if err := j.Enqueue(t.Context(), bad); err == nil || !strings.Contains(err.Error(), bad.ID) {
+	if err := j.Work.Enqueue(t.Context(), bad); err == nil || !strings.Contains(err.Error(), bad.ID) {
 		t.Errorf("a body that is not JSON: %v, want an error that names the delivery", err)
 	}
 }
@@ -124,7 +124,7 @@ func park(t *testing.T, j *journal.Journal, ds ...*event.Delivery) error {
 // queuedSeqs returns the event sequences of the deliveries in an integration's queue, in order.
 func queuedSeqs(t *testing.T, j *journal.Journal, integration string) (seqs []uint64) {
 	t.Helper()
-	page, err := j.Queue(integration).Read(t.Context(), 0, 1000)
+	page, err := j.Work.Queue(integration).Read(t.Context(), 0, 1000)
 	must(t, err)
 	for _, e := range page.Entries {
 		seqs = append(seqs, e.Delivery.EventSeq)
@@ -164,7 +164,7 @@ func TestAppendingAgain(t *testing.T) {
 			ds, want = append(ds, d), append(want, d.EventSeq)
 		}
 		for _, some := range [][]*event.Delivery{ds[:5], ds[:30], ds} {
-			if stored, err := j.Queue("crm").Append(t.Context(), "", some); len(stored) != len(some) || err != nil {
+			if stored, err := j.Work.Queue("crm").Append(t.Context(), "", some); len(stored) != len(some) || err != nil {
 				t.Fatalf("%d of %d were stored, %v", len(stored), len(some), err)
 			}
 		}
@@ -186,7 +186,7 @@ func TestParkedWorkWaitsInOrder(t *testing.T) {
 			}
 			want = append(want, crm.EventSeq)
 		}
-		if err := j.Enqueue(t.Context(), newDelivery(1, "crm")); err != nil {
+		if err := j.Work.Enqueue(t.Context(), newDelivery(1, "crm")); err != nil {
 			t.Fatal(err)
 		}
 		if n, err := j.ParkedCount(t.Context(), "crm"); err != nil || n != 30 {
@@ -215,7 +215,7 @@ func TestParkedWorkWaitsInOrder(t *testing.T) {
 				got = append(got, p.Delivery.EventSeq)
 				after = p.Seq
 				for range 2 { // the second time it is gone already
-					if err := j.Unpark(t.Context(), p.Seq); err != nil {
+					if err := j.Work.Remove(t.Context(), p.Seq); err != nil {
 						t.Fatal(err)
 					}
 				}
@@ -266,7 +266,7 @@ func TestDeadLetters(t *testing.T) {
 		if _, err := j.DeadLetter(t.Context(), one.Seq); !isNotFound(err) {
 			t.Errorf("a removed letter: %v, want ErrNotFound", err)
 		}
-		if n := stream(t, j, "DEAD").Messages; n != 249 {
+		if n := streamStatus(t, j, "DEAD").Messages; n != 249 {
 			t.Errorf("%d letters are left, want 249", n)
 		}
 	})

@@ -8,6 +8,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/lease"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -17,7 +18,7 @@ import (
 const within = testkit.Timeout
 
 // leasesOf opens a real log and returns a node's leases and their bucket. The leases do not expire during a test.
-func leasesOf(tb testing.TB, cfg journal.Config) (*lease.Leases, *journal.Bucket) {
+func leasesOf(tb testing.TB, cfg journal.Config) (*lease.Leases, *buckets.Bucket) {
 	tb.Helper()
 	cfg.Logger = zerolog.Nop()
 	j, err := journal.Open(tb.Context(), cfg)

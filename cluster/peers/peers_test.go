@@ -168,7 +168,7 @@ func startOverJetStream(tb testing.TB) testNode {
 			tb.Fatal(err)
 		}
 		tb.Cleanup(func() { _ = j.Close(context.Background()) })
-		return n.add(tb, name).use(tb, j)
+		return n.add(tb, name).use(tb, j.Bus)
 	}
 	start("b")
 	n.add(tb, "disconnected")

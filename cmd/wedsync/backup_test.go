@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
@@ -78,7 +79,7 @@ func TestIncompleteBackupIsRejected(t *testing.T) {
 	if got := wedsync(t, "log", "backup", "--to", good, "--addr", n.URL(), "--data", n.Config().Data); got.code != exitOK {
 		t.Fatalf("%+v", got)
 	}
-	manifest, err := os.ReadFile(filepath.Join(good, journal.ManifestFile))
+	manifest, err := os.ReadFile(filepath.Join(good, backup.ManifestFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +91,7 @@ func TestIncompleteBackupIsRejected(t *testing.T) {
 		"not part of a backup":       {"multipart/mixed; boundary=x", part("api.key", "a") + "--x--\r\n"},
 		"it has no manifest":         {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x--\r\n"},
 		"backup is incomplete":       {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x\r\n"},
-		"wrong checksum":             {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + part(journal.ManifestFile, string(manifest)) + "--x--\r\n"},
+		"wrong checksum":             {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + part(backup.ManifestFile, string(manifest)) + "--x--\r\n"},
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
@@ -104,7 +105,7 @@ func TestIncompleteBackupIsRejected(t *testing.T) {
 			if got.code != exitFailed || !strings.Contains(got.errors, want) || !strings.Contains(got.errors, "does not contain a usable backup") {
 				t.Errorf("%+v, want %q", got, want)
 			}
-			if _, err := os.Stat(filepath.Join(to, journal.ManifestFile)); !os.IsNotExist(err) {
+			if _, err := os.Stat(filepath.Join(to, backup.ManifestFile)); !os.IsNotExist(err) {
 				t.Errorf("there is a manifest: %v", err)
 			}
 			if got := wedsync(t, "log", "restore", "--from", to, "--data", n.Config().Data, "--log-level=error"); got.code != exitFailed || !strings.Contains(got.errors, "missing or incomplete") {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -92,7 +93,7 @@ func TestFullLogAlerts(t *testing.T) {
 
 func smallConfiguration(c *node.Config) { c.Log.ConfigBytes = 16 << 20 }
 
-func configBucket(t *testing.T, n *testnode.Node) *journal.Bucket {
+func configBucket(t *testing.T, n *testnode.Node) *buckets.Bucket {
 	t.Helper()
 	bucket, err := n.Journal.KV(t.Context(), "config")
 	if err != nil {

@@ -17,7 +17,7 @@ var internalLimits = strings.Fields(`
 	embedded.maxLine embedded.maxPause embedded.maxRequestHead event.maxRefusals event.maxRefusalText
 	event.MaxRetryAfter eventtypes.maxReasons eventtypes.maxReferences exchange.MaxDetail exchange.maxSkew
 	expression.maxReason gcal.maxAgenda gcal.maxLine ingest.Limits.Bytes ingest.maxRounds input.maxDepth
-	input.maxRepeated journal.MaxShards layout.MaxShards journal.MaxTold messaging.MaxTold jsclient.maxLag live.maxCount live.maxLatency operate.maxCounts
+	input.maxRepeated layout.MaxShards bus.MaxTold jsclient.maxLag live.maxCount live.maxLatency operate.maxCounts
 	operate.maxRatio node.maxSpanValue rendering.maxMessageLines rendering.maxMessageSchedule rendering.maxMessageValue
 	rendering.maxSheetLine sysevents.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxOutlineBytes outbox.maxPause
 	peers.maxQueued quota.maxBatch peers.MaxBody logops.MaxPause tree.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues registry.maxRetired

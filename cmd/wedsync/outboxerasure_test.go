@@ -121,7 +121,7 @@ func TestOutboxBacklogBringsNothingBack(t *testing.T) {
 		p.erase("people", `{"person":"s4@example.org"}`)
 		p.apply(resumeReader)
 		p.takeErrors()
-		if err := p.node.Journal.AwaitRouted(p.t.Context(), []string{"couple:updates:w2"}); err != nil {
+		if err := p.node.Journal.Routing.AwaitRouted(p.t.Context(), []string{"couple:updates:w2"}); err != nil {
 			p.t.Fatal(err)
 		}
 		p.has(p.get("weddings/w1"), "refused")

@@ -20,7 +20,7 @@ func TestOutboxPassesRowsThatNeedRoom(t *testing.T) {
 			p.commit(threeSuppliers + juneWedding)
 			p.wantMails(map[string]string{"rosa": "Zoë & Ben", "theo": "Zoë & Ben"})
 			p.db.exec(countResumedRows)
-			if _, err := p.node.Journal.Fills(t.Context()); err != nil { // as a health check may, which caches that there is room
+			if _, err := p.node.Journal.Retention.Fills(t.Context()); err != nil { // as a health check may, which caches that there is room
 				t.Fatal(err)
 			}
 			fillConfiguration(t, p.node)

@@ -34,7 +34,7 @@ func TestOutboxWaitIsLatency(t *testing.T) {
 	}
 	p := startMirroredProduct(t)
 	p.commit(`SELECT wedsync.quietly();` + threeSuppliers + strings.TrimSuffix(juneWedding, ";") + anHourAgo)
-	if err := p.node.Journal.EachEvent(t.Context(), func(ev *event.Event) {
+	if err := p.node.Journal.Eraser.EachEvent(t.Context(), func(ev *event.Event) {
 		if ev.Waited != 0 {
 			t.Errorf("an event of the first load has waited for %v", ev.Waited)
 		}

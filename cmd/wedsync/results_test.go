@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/pipeline/resend"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/edge/access"
 )
@@ -48,7 +48,7 @@ const supersededText = "superseded by a newer update to the same recipient"
 
 // dataCounts counts the stored items about a couple or a person.
 type dataCounts struct {
-	journal.Erased
+	eraser.Erased
 	Weddings, Contacts, Calendars, Portal, Rows int
 }
 

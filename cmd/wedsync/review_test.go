@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -83,7 +84,7 @@ func TestWeddingsAreReviewedAfterARestore(t *testing.T) {
 	o, out = old.restored(backup, "--nothing-missing", "--json")
 	var result struct {
 		Online  bool
-		Missing *journal.Gap
+		Missing *layout.Gap
 	}
 	if err := json.Unmarshal([]byte(out), &result); err != nil || !result.Online || result.Missing != nil {
 		t.Errorf("restore printed %s: %v", out, err)
@@ -100,7 +101,7 @@ func TestMirroredContactOutlivesARemovalThatAwaitsReview(t *testing.T) {
 	p.send("", "POST", "/api/integrations/post/pause", `{"reason":"outage"}`)
 	p.commit(`DELETE FROM bookings WHERE supplier_id = 2`)
 	testnode.Expect(p.node, "the removal to be queued", func() (int, bool) {
-		pending, _ := p.node.Journal.Waiting(t.Context(), 0, 1)
+		pending, _ := p.node.Journal.Work.Waiting(t.Context(), 0, 1)
 		return len(pending), len(pending) == 1
 	})
 	backup := filepath.Join(t.TempDir(), "backup")

@@ -12,6 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // LinkAge is how long a portal link is valid.
@@ -150,7 +152,7 @@ func (s *Sessions) Dismiss(ctx context.Context, by *Caller, owner map[string]str
 // FindGuests counts the stored portal sessions and links that mention a couple or a person, including expired
 // and used ones. If remove is true, it deletes them. Otherwise it passes each as JSON to found, which may be nil.
 func (s *Sessions) FindGuests(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error) {
-	all, err := journal.Listed(ctx, func(ctx context.Context, change func(journal.Change), ready func()) error {
+	all, err := buckets.Listed(ctx, func(ctx context.Context, change func(stream.Change), ready func()) error {
 		return s.cfg.Bucket.WatchKeys(ctx, sessionPrefix+">", change, ready)
 	})
 	if err != nil {

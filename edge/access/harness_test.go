@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -29,7 +30,7 @@ func must(tb testing.TB, err error) {
 
 // log is a bucket in a real log.
 type log struct {
-	*journal.Bucket
+	*buckets.Bucket
 	put  func() error // runs before each Put, if not nil
 	puts atomic.Int64
 }

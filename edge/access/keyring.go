@@ -17,7 +17,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
@@ -31,17 +33,17 @@ var (
 	ErrClosed = errors.New("the keyring is closed")
 )
 
-// Bucket is a key-value bucket in the log. [*journal.Bucket] implements it.
+// Bucket is a key-value bucket in the log. [*buckets.Bucket] implements it.
 type Bucket interface {
 	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	// Update fails with journal.ErrConflict unless the key's value has that revision.
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 	Delete(ctx context.Context, key string) error
-	WatchKeys(ctx context.Context, filter string, change func(journal.Change), ready func()) error
+	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
 }
 
-var _ Bucket = (*journal.Bucket)(nil)
+var _ Bucket = (*buckets.Bucket)(nil)
 
 const recordPrefix = "key."
 
@@ -69,7 +71,7 @@ type Config struct {
 	Jobs       *job.Supervisor       // optional; supervises the watch and the background writes
 	Now        func() time.Time      // default time.Now
 	Metrics    prometheus.Registerer // optional
-	Nodes      journal.Nodes         // the other nodes; nil on a standalone node
+	Nodes      bus.Nodes             // the other nodes; nil on a standalone node
 	Quota      Quota                 // limits the keys that owners create; optional
 }
 
@@ -106,7 +108,7 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 }
 
 // read decodes a stored key, which keeps the last use of the one that it replaces.
-func (r *Keyring) read(id string, v journal.Value, was *cachedKey) (*cachedKey, bool) {
+func (r *Keyring) read(id string, v stream.Value, was *cachedKey) (*cachedKey, bool) {
 	k, err := decode(id, v.Data)
 	if err != nil {
 		r.cfg.Logger.Error().Err(err).Str("key", v.Key).Uint64("revision", v.Revision).Msg("a stored API key is unreadable; requests that use it are rejected")

@@ -12,7 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
@@ -106,7 +106,7 @@ func TestUnreadableKeysAreRejected(t *testing.T) {
 // silent is a bucket whose watch never finishes loading.
 type silent struct{ *log }
 
-func (silent) WatchKeys(ctx context.Context, _ string, _ func(journal.Change), _ func()) error {
+func (silent) WatchKeys(ctx context.Context, _ string, _ func(stream.Change), _ func()) error {
 	<-ctx.Done()
 	return ctx.Err()
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // The roles of people.
@@ -67,7 +68,7 @@ func (c *Caller) Pseudonym() string {
 // People invites people and signs them in. The keyring lists and removes them. It is safe for concurrent use.
 type People struct {
 	Sessions *Sessions
-	Codes    *journal.Bucket // the log's "answers" bucket
+	Codes    *buckets.Bucket // the log's "answers" bucket
 }
 
 // where returns the people who match and have not expired, oldest first.
@@ -200,7 +201,7 @@ func (c *sentCode) excludes(k *cachedKey) bool {
 }
 
 // modify stores a record as edit leaves it, unless edit fails. It repeats if another request has changed the record.
-func modify[T any](ctx context.Context, bucket *journal.Bucket, key string, edit func(*T) error) error {
+func modify[T any](ctx context.Context, bucket *buckets.Bucket, key string, edit func(*T) error) error {
 	for {
 		value, err := bucket.Get(ctx, key)
 		if err != nil && !errors.Is(err, journal.ErrNotFound) {

@@ -11,7 +11,9 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // maxWrites is the size of a replica's queue of background writes.
@@ -22,7 +24,7 @@ type replica[T any] struct {
 	bucket Bucket
 	prefix string
 	// decode reads a record that replaces was. If it returns false, the record is treated as deleted.
-	decode func(name string, v journal.Value, was T) (T, bool)
+	decode func(name string, v stream.Value, was T) (T, bool)
 	// absorb reports whether a value is not a record, and has been applied to one in place. It is optional.
 	absorb func(all map[string]T, name string, data []byte) bool
 	// expired selects the records that each change drops. It is optional.
@@ -30,7 +32,7 @@ type replica[T any] struct {
 
 	records atomic.Pointer[map[string]T] // copy-on-write
 	writes  chan func(context.Context)
-	readers *journal.Readers // waits on the other nodes that watch the same records
+	readers *bus.Readers // waits on the other nodes that watch the same records
 	cancel  context.CancelFunc
 	closed  <-chan struct{}
 	running sync.WaitGroup
@@ -42,16 +44,16 @@ type replica[T any] struct {
 
 // open loads the records and follows them until Close. name identifies them in the list of jobs and in requests
 // between nodes.
-func (r *replica[T]) open(ctx context.Context, nodes journal.Nodes, name string, jobs *job.Supervisor, log zerolog.Logger) error {
+func (r *replica[T]) open(ctx context.Context, nodes bus.Nodes, name string, jobs *job.Supervisor, log zerolog.Logger) error {
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // Close calls it
 	r.cancel, r.closed, r.changed, r.writes = cancel, life.Done(), make(chan struct{}), make(chan func(context.Context), maxWrites)
 	r.records.Store(&map[string]T{})
-	r.readers = journal.NewReaders(nodes, "access."+name, log, func(ctx context.Context, _ string, revision uint64) error {
+	r.readers = bus.NewReaders(nodes, "access."+name, log, func(ctx context.Context, _ string, revision uint64) error {
 		_, err := r.await(ctx, func(at uint64) bool { return at >= revision })
 		return err
 	})
 	r.running.Go(func() { jobs.Loop(life, name+"-writer", r.writeQueued) })
-	err := journal.Follow(ctx, life, &r.running, jobs.Watch(name+"-watch", r.follow))
+	err := buckets.Follow(ctx, life, &r.running, jobs.Watch(name+"-watch", r.follow))
 	if err != nil {
 		r.Close()
 	}
@@ -99,7 +101,7 @@ func (r *replica[T]) writeQueued(ctx context.Context) {
 // follow watches the bucket. It collects the initial records in one map, instead of copying it for each.
 func (r *replica[T]) follow(ctx context.Context, loaded func()) error {
 	initial, newest := map[string]T{}, uint64(0)
-	return r.bucket.WatchKeys(ctx, r.prefix+">", func(c journal.Change) {
+	return r.bucket.WatchKeys(ctx, r.prefix+">", func(c stream.Change) {
 		name, current := strings.TrimPrefix(c.Key, r.prefix), initial
 		if initial == nil {
 			current = r.all()
@@ -119,7 +121,7 @@ func (r *replica[T]) follow(ctx context.Context, loaded func()) error {
 	})
 }
 
-func (r *replica[T]) apply(all map[string]T, name string, c journal.Change) {
+func (r *replica[T]) apply(all map[string]T, name string, c stream.Change) {
 	was := all[name]
 	if delete(all, name); c.Deleted {
 		return

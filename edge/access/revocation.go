@@ -13,7 +13,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // revokedPrefix begins the bucket key of a revocation. The rest is a hash, so that the log does not store user ids.
@@ -25,7 +26,7 @@ type RevocationConfig struct {
 	Logger zerolog.Logger
 	Jobs   *job.Supervisor  // optional; supervises the watch and the background writes
 	Now    func() time.Time // default time.Now
-	Nodes  journal.Nodes    // the other nodes; nil on a standalone node
+	Nodes  bus.Nodes        // the other nodes; nil on a standalone node
 }
 
 // Revocations tracks, for each user, the time before which client tokens are no longer valid. It is safe for
@@ -80,7 +81,7 @@ func hashOf(text string) string {
 }
 
 // read decodes a revocation. A record that cannot be decoded, such as one from a later release, revokes nothing.
-func (r *Revocations) read(_ string, v journal.Value, _ time.Time) (time.Time, bool) {
+func (r *Revocations) read(_ string, v stream.Value, _ time.Time) (time.Time, bool) {
 	var one revocation
 	if json.Unmarshal(v.Data, &one) != nil || one.V != event.Version {
 		r.cfg.Logger.Error().Str("key", v.Key).Uint64("revision", v.Revision).Msg("ignoring an unreadable token revocation")

@@ -14,6 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // SessionAge is how long a session lasts.
@@ -37,7 +39,7 @@ type SessionConfig struct {
 	Logger zerolog.Logger
 	Jobs   *job.Supervisor  // optional; supervises the watch and the background writes
 	Now    func() time.Time // default time.Now
-	Nodes  journal.Nodes    // the other nodes; nil on a standalone node
+	Nodes  bus.Nodes        // the other nodes; nil on a standalone node
 	Idle   time.Duration    // idle timeout; 0 means that sessions always last for SessionAge
 }
 
@@ -66,7 +68,7 @@ type session struct {
 const guestVersion = 2
 
 // readSession decodes a record, if this release understands it. Releases without people ignore a person's link.
-func readSession(_ string, v journal.Value, _ session) (session, bool) {
+func readSession(_ string, v stream.Value, _ session) (session, bool) {
 	s := session{revision: v.Revision}
 	err := json.Unmarshal(v.Data, &s)
 	ofKey := s.V == event.Version && s.Guest == nil

@@ -10,7 +10,7 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -143,7 +143,7 @@ func TestUnreadableSessionsAreRejected(t *testing.T) {
 	must(t, err)
 	var key string
 	ctx, cancel := context.WithCancel(t.Context())
-	_ = l.WatchKeys(ctx, "session.>", func(c journal.Change) { key = c.Key }, cancel)
+	_ = l.WatchKeys(ctx, "session.>", func(c stream.Change) { key = c.Key }, cancel)
 	for _, data := range []string{`{`, `{"v":99}`, `{"v":1,"proof":"zz","ends":"2999-01-01T00:00:00Z"}`, `{"v":1,"proof":"00","ends":"2999-01-01T00:00:00Z"}`} {
 		if strings.Contains(data, token.Reveal()) || key == "" || strings.Contains(key, token.Reveal()) {
 			t.Fatalf("the log has the token: %s", key)

@@ -9,18 +9,19 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // smallestKeyring returns a keyring with a quota, on a log of the minimum size, and a function that returns the
 // log's buckets.
-func smallestKeyring(t *testing.T) (*access.Keyring, func(name string) *journal.Bucket) {
+func smallestKeyring(t *testing.T) (*access.Keyring, func(name string) *buckets.Bucket) {
 	t.Helper()
 	j, err := journal.Open(t.Context(), journal.Config{Dir: t.TempDir(), Shards: 1, MaxStore: 4 << 20})
 	must(t, err)
 	t.Cleanup(func() { must(t, j.Close(context.Background())) })
-	bucket := func(name string) *journal.Bucket {
+	bucket := func(name string) *buckets.Bucket {
 		b, err := j.KV(t.Context(), name)
 		must(t, err)
 		return b

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -22,13 +22,15 @@ type log = api.History
 // replicatedLog is an event log that reports a fixed list of replicas.
 type replicatedLog struct {
 	log
-	peers   []journal.CoreNode
+	peers   []nodehealth.CoreNode
 	removed string
 }
 
 func (l *replicatedLog) Shards() int { return 8 }
 
-func (l *replicatedLog) CoreNodes(context.Context) ([]journal.CoreNode, error) { return l.peers, nil }
+func (l *replicatedLog) CoreNodes(context.Context) ([]nodehealth.CoreNode, error) {
+	return l.peers, nil
+}
 
 func (l *replicatedLog) RemovePeer(_ context.Context, name string) error {
 	l.removed = name
@@ -38,7 +40,7 @@ func (l *replicatedLog) RemovePeer(_ context.Context, name string) error {
 func TestNodesPageDrainsAndRemovesNodes(t *testing.T) {
 	t.Parallel()
 	core := cluster.Core | cluster.Edge
-	held := &replicatedLog{peers: []journal.CoreNode{
+	held := &replicatedLog{peers: []nodehealth.CoreNode{
 		{Name: "n1", Copy: true, Leader: true, Online: true, Current: true},
 		{Name: "n2", Copy: true, Online: true, Lag: 1234},
 		{Name: "n4", Copy: true, Lag: 9},
@@ -97,7 +99,7 @@ func TestSingleNodeCannotBeDrained(t *testing.T) {
 // The cluster page agrees with the incident banner above it.
 func TestNodesPageReportsLostQuorum(t *testing.T) {
 	t.Parallel()
-	held := &replicatedLog{peers: []journal.CoreNode{{Name: "n1", Copy: true, Online: true}, {Name: "n2", Copy: true}, {Name: "n3", Copy: true}}}
+	held := &replicatedLog{peers: []nodehealth.CoreNode{{Name: "n1", Copy: true, Online: true}, {Name: "n2", Copy: true}, {Name: "n3", Copy: true}}}
 	n := start(t, func(c *api.Config) { held.log, c.History = c.History, held })
 	n.signedIn(t, adminKey).get("/admin/cluster").shows(t, "Nothing can be stored</strong>: ", "n2 and n3")
 }

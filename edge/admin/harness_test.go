@@ -28,6 +28,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin"
@@ -107,7 +108,7 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 	must(t, err)
 	sealer, err := registry.NewSealer(key)
 	must(t, err)
-	buckets := map[string]*journal.Bucket{}
+	buckets := map[string]*buckets.Bucket{}
 	for _, name := range []string{"config", "secrets", "answers"} {
 		buckets[name], err = n.journal.KV(t.Context(), name)
 		must(t, err)

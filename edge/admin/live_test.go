@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -255,7 +255,7 @@ func TestManyIntegrationsArePaged(t *testing.T) {
 // failing is an event log whose CoreNodes method panics.
 type failing struct{ log }
 
-func (failing) CoreNodes(context.Context) ([]journal.CoreNode, error) { panic("no peers") }
+func (failing) CoreNodes(context.Context) ([]nodehealth.CoreNode, error) { panic("no peers") }
 
 // Live views are rendered outside request goroutines, so net/http does not recover their panics.
 func TestLivePageRecoversFromPanic(t *testing.T) {

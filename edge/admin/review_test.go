@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
@@ -15,7 +15,7 @@ func TestPlannerReviewsWeddingsAfterARestore(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
 	// The gap ends in the future, so every event of this test counts as restored.
-	gaps, err := json.Marshal([]journal.Gap{{From: time.Now(), To: time.Now().Add(time.Hour)}})
+	gaps, err := json.Marshal([]layout.Gap{{From: time.Now(), To: time.Now().Add(time.Hour)}})
 	must(t, err)
 	config, err := s.journal.KV(t.Context(), "config")
 	must(t, err)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -42,8 +43,8 @@ func TestBackup(t *testing.T) {
 	n := start(t, nil)
 	n.do(t, "POST", "/api/channels/a:b/publish", `{"type":"a.b","payload":{"n":1}}`)
 	files, last := parts(t, n.do(t, "GET", "/api/log/backup", ""))
-	m, err := journal.ParseManifest(files[journal.ManifestFile])
-	if err != nil || last != journal.ManifestFile || !m.Online || m.Shards != 1 || m.Epoch != n.journal.Epoch() {
+	m, err := backup.ParseManifest(files[backup.ManifestFile])
+	if err != nil || last != backup.ManifestFile || !m.Online || m.Shards != 1 || m.Epoch != n.journal.Epoch() {
 		t.Fatalf("%s at last: %+v, %v", last, m, err)
 	}
 	cfg := journal.Config{Dir: t.TempDir(), Shards: 1}
@@ -65,7 +66,7 @@ func TestBackup(t *testing.T) {
 // failing is a log whose backup fails in the second file.
 type failing struct{ *journal.Journal }
 
-func (failing) Backup(_ context.Context, _ bool, create func(string) (io.Writer, error), _ func(journal.Progress)) error {
+func (failing) Backup(_ context.Context, _ bool, create func(string) (io.Writer, error), _ func(backup.Progress)) error {
 	w, err := create("EV.snapshot")
 	if err == nil {
 		_, err = w.Write([]byte("x"))

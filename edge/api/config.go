@@ -29,6 +29,9 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -56,12 +59,12 @@ type (
 	}
 	// Backups copies the log into files. The manifest is written last.
 	Backups interface {
-		Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), told func(journal.Progress)) error
+		Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), told func(backup.Progress)) error
 	}
 	// LogNodes lists and removes the nodes that store the log.
 	LogNodes interface {
 		Shards() int
-		CoreNodes(ctx context.Context) ([]journal.CoreNode, error)
+		CoreNodes(ctx context.Context) ([]nodehealth.CoreNode, error)
 		RemovePeer(ctx context.Context, name string) error
 	}
 	// ClusterKeys manages the shared cluster keys on all nodes. [*cluster.Rotation] implements it.
@@ -85,7 +88,7 @@ type (
 		EventAt(ctx context.Context, seq uint64) (*event.Event, error)
 		HistoryOf(ctx context.Context, pattern string, limit int) ([]journal.Entry, error)
 		HistoryFrom(ctx context.Context, pattern string, after uint64, limit int) ([]journal.Entry, error)
-		Waiting(ctx context.Context, after uint64, limit int) ([]journal.Parked, error)
+		Waiting(ctx context.Context, after uint64, limit int) ([]event.QueueEntry, error)
 	}
 	// Dead stores dead letters. [*journal.Journal] implements it.
 	Dead interface {
@@ -158,7 +161,7 @@ type (
 	}
 	// Eraser removes the data of a couple or a person from the log.
 	Eraser interface {
-		Erase(ctx context.Context, what erasure.Erase) (removed, left journal.Erased, err error)
+		Erase(ctx context.Context, what erasure.Erase) (removed, left eraser.Erased, err error)
 	}
 	// Commands are the admin actions that the engine supports.
 	Commands interface {

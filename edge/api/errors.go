@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -31,7 +32,7 @@ func problemOf(err error) *problem.Problem {
 	var settings *contract.SettingsError
 	var limit *event.OwnerLimitError
 	var overload *event.OverloadError
-	var full *journal.FullError
+	var full *layout.FullError
 	switch {
 	case errors.As(err, &overload):
 		return problem.New(problem.LogUnavailable, "%v", overload).After(overload.RetryAfter).Because(err)

@@ -31,6 +31,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
@@ -58,7 +60,7 @@ type node struct {
 	journal  *journal.Journal
 	registry *registry.Registry
 	keys     *access.Keyring
-	answers  *journal.Bucket
+	answers  *buckets.Bucket
 	engine   *engine
 	numbers  *numbers
 	later    atomic.Int64 // how far the node's clock is ahead, in nanoseconds
@@ -169,8 +171,8 @@ func (e *engine) GiveUp(_ context.Context, id, delivery string) error {
 	return e.tell("give up", id+" "+delivery)
 }
 
-func (e *engine) Erase(_ context.Context, what erasure.Erase) (removed, left journal.Erased, err error) {
-	all := journal.Erased{Events: 3, Deliveries: 2, DeadLetters: 1, Clients: 4}
+func (e *engine) Erase(_ context.Context, what erasure.Erase) (removed, left eraser.Erased, err error) {
+	all := eraser.Erased{Events: 3, Deliveries: 2, DeadLetters: 1, Clients: 4}
 	if what.Records {
 		all.Records = 5
 	}

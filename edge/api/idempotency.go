@@ -18,6 +18,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -43,15 +45,15 @@ const (
 	maxIdempotency = 255
 )
 
-// Answers stores the responses to idempotent requests. [*journal.Bucket] implements it.
+// Answers stores the responses to idempotent requests. [*buckets.Bucket] implements it.
 type Answers interface {
-	Get(ctx context.Context, key string) (journal.Value, error)
+	Get(ctx context.Context, key string) (stream.Value, error)
 	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 	Delete(ctx context.Context, key string) error
 }
 
-var _ Answers = (*journal.Bucket)(nil)
+var _ Answers = (*buckets.Bucket)(nil)
 
 // idempotencyRecord is the stored state of an idempotent request.
 type idempotencyRecord struct {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -100,7 +101,7 @@ func TestSecretResponseIsNotStored(t *testing.T) {
 	// The stored record does not reveal a secret from the request.
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
 	n.do(t, "PUT", "/api/integrations/crm/secrets", `{"signing":"`+secretA+`"}`, "Idempotency-Key", "3")
-	err := n.answers.Watch(t.Context(), func(c journal.Change) {
+	err := n.answers.Watch(t.Context(), func(c stream.Change) {
 		if s := string(c.Data); strings.Contains(s, "wsk_") || strings.Contains(s, secretA) {
 			t.Errorf("the log has %s", s)
 		}
@@ -188,8 +189,8 @@ func (damaged) Create(context.Context, string, []byte) (uint64, error) {
 	return 0, journal.ErrConflict
 }
 
-func (d damaged) Get(context.Context, string) (journal.Value, error) {
-	return journal.Value{Data: []byte("{")}, d.err
+func (d damaged) Get(context.Context, string) (stream.Value, error) {
+	return stream.Value{Data: []byte("{")}, d.err
 }
 
 func TestUnreadableIdempotencyRecords(t *testing.T) {

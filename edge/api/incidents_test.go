@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -31,7 +32,7 @@ func TestPendingDeliveriesAndIncidentImpact(t *testing.T) {
 		must(t, err)
 		channel := "supplier:dashboard:" + supplier
 		seq := n.publish(t, channel, string(payload))
-		must(t, n.journal.Enqueue(t.Context(), &event.Delivery{
+		must(t, n.journal.Work.Enqueue(t.Context(), &event.Delivery{
 			V: event.Version, ID: event.DeliveryID(channel, couple, integration), EventID: couple, EventSeq: seq, EventType: "timeline.updated", Channel: channel,
 			Integration: integration, Vendor: "studiocloud", WeddingID: couple, AcceptedAt: old, RoutedAt: old, Body: []byte(`{}`),
 		}))
@@ -40,7 +41,7 @@ func TestPendingDeliveriesAndIncidentImpact(t *testing.T) {
 	wait("bobs", "77", "c2", "Olga & Ivan")
 	// A wedding's newest event may have neither the couple's name nor the date.
 	later := n.publish(t, "supplier:dashboard:77", `{"coupleId":"c2","guestCount":90}`)
-	must(t, n.journal.Enqueue(t.Context(), &event.Delivery{
+	must(t, n.journal.Work.Enqueue(t.Context(), &event.Delivery{
 		V: event.Version, ID: "dlv_later", EventID: "later", EventSeq: later, EventType: "guests.changed", Channel: "supplier:dashboard:77",
 		Integration: "bobs", Vendor: "studiocloud", WeddingID: "c2", AcceptedAt: old, RoutedAt: old, Body: []byte(`{}`),
 	}))
@@ -82,23 +83,23 @@ func TestPendingDeliveriesAndIncidentImpact(t *testing.T) {
 // A node failure is reported immediately, even before gossip notices it or a new leader is elected.
 func TestIncidentsReportNodesThatAreDown(t *testing.T) {
 	t.Parallel()
-	core := func(name string, online bool) journal.CoreNode {
-		return journal.CoreNode{Name: name, Copy: true, Online: online, Current: true}
+	core := func(name string, online bool) nodehealth.CoreNode {
+		return nodehealth.CoreNode{Name: name, Copy: true, Online: online, Current: true}
 	}
 	view := nodes{}
 	for _, name := range []string{"n1", "n2", "n3"} {
 		view = append(view, cluster.Member{Name: name, Roles: cluster.Core, State: cluster.Up, Addr: name + ":1"})
 	}
 	for name, c := range map[string]struct {
-		peers []journal.CoreNode
+		peers []nodehealth.CoreNode
 		err   error
 		want  string
 	}{
-		"none":                     {[]journal.CoreNode{core("n1", true), core("n2", true), core("n3", true)}, nil, `{"items":[]}`},
-		"one":                      {[]journal.CoreNode{core("n1", true), core("n2", true), core("n3", false)}, nil, "The node n3 has been down since"},
-		"the leader":               {[]journal.CoreNode{{Name: "n2"}, {Name: "n3", Online: true}}, journal.ErrUnavailable, "The node n2 has been down since"},
-		"most, and a leader still": {[]journal.CoreNode{core("n1", true), core("n2", false), core("n3", false)}, nil, "the nodes n2 and n3 are down"},
-		"most":                     {[]journal.CoreNode{{Name: "n2"}, {Name: "n3"}}, journal.ErrUnavailable, "The log has been unable to store events since"},
+		"none":                     {[]nodehealth.CoreNode{core("n1", true), core("n2", true), core("n3", true)}, nil, `{"items":[]}`},
+		"one":                      {[]nodehealth.CoreNode{core("n1", true), core("n2", true), core("n3", false)}, nil, "The node n3 has been down since"},
+		"the leader":               {[]nodehealth.CoreNode{{Name: "n2"}, {Name: "n3", Online: true}}, journal.ErrUnavailable, "The node n2 has been down since"},
+		"most, and a leader still": {[]nodehealth.CoreNode{core("n1", true), core("n2", false), core("n3", false)}, nil, "the nodes n2 and n3 are down"},
+		"most":                     {[]nodehealth.CoreNode{{Name: "n2"}, {Name: "n3"}}, journal.ErrUnavailable, "The log has been unable to store events since"},
 	} {
 		held := manyHeld{shards: 1, peers: c.peers, err: c.err}
 		n := start(t, func(cfg *api.Config) { held.log, cfg.Members = cfg.History, view; cfg.History = held })
@@ -117,7 +118,7 @@ func TestIncidentsReportUnhealthyComponents(t *testing.T) {
 		{Name: "n2", Roles: cluster.Core, State: cluster.Up, Addr: "n2:1", Failed: true},
 		{Name: "n3", Roles: cluster.Edge, State: cluster.Up, Addr: "n3:1"},
 	}
-	held := manyHeld{shards: 1, peers: []journal.CoreNode{{Name: "n1", Copy: true, Online: true}, {Name: "n2", Copy: true, Online: true}}}
+	held := manyHeld{shards: 1, peers: []nodehealth.CoreNode{{Name: "n1", Copy: true, Online: true}, {Name: "n2", Copy: true, Online: true}}}
 	type says = map[string]map[string]string
 	for name, c := range map[string]struct {
 		says    says

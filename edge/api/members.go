@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -137,11 +138,11 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[Member]]
 }
 
 // waitsForLog reports whether a core node is up but does not belong to the log's cluster yet, as after its removal.
-func waitsForLog(m cluster.Member, peers []journal.CoreNode) bool {
+func waitsForLog(m cluster.Member, peers []nodehealth.CoreNode) bool {
 	if m.State != cluster.Up || m.Failed || peers == nil {
 		return false
 	}
-	return !slices.ContainsFunc(peers, func(p journal.CoreNode) bool { return p.Name == m.Name })
+	return !slices.ContainsFunc(peers, func(p nodehealth.CoreNode) bool { return p.Name == m.Name })
 }
 
 func memberOf(m cluster.Member) *Member {
@@ -164,7 +165,7 @@ func memberOf(m cluster.Member) *Member {
 	return out
 }
 
-func logOf(p journal.CoreNode) string {
+func logOf(p nodehealth.CoreNode) string {
 	switch {
 	case p.Leader:
 		return logLeader

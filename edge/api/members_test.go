@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -45,13 +46,13 @@ type log = api.History
 type manyHeld struct {
 	log
 	shards int
-	peers  []journal.CoreNode
+	peers  []nodehealth.CoreNode
 	err    error
 }
 
 func (l manyHeld) Shards() int { return l.shards }
 
-func (l manyHeld) CoreNodes(ctx context.Context) ([]journal.CoreNode, error) {
+func (l manyHeld) CoreNodes(ctx context.Context) ([]nodehealth.CoreNode, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		return nil, errors.New("the log would be waited for")
 	}
@@ -71,7 +72,7 @@ func TestMembers(t *testing.T) {
 		{Name: "h", Roles: cluster.Core, State: cluster.Up, Addr: "h:1", Incarnation: 7000},
 		{Name: "i", Roles: cluster.Core, State: cluster.Up, Addr: "i:1", Incarnation: 8000}, // has returned after its removal
 	}
-	held := manyHeld{shards: 6, peers: []journal.CoreNode{
+	held := manyHeld{shards: 6, peers: []nodehealth.CoreNode{
 		{Name: "a", Copy: true, Leader: true, Online: true, Current: true},
 		{Name: "b", Copy: true, Online: true, Current: true},
 		{Name: "c", Copy: true, Online: true, Lag: 7},
@@ -104,7 +105,7 @@ func TestMembers(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
-	held.peers, held.err = []journal.CoreNode{{Name: "a"}, {Name: "b", Online: true}}, journal.ErrUnavailable
+	held.peers, held.err = []nodehealth.CoreNode{{Name: "a"}, {Name: "b", Online: true}}, journal.ErrUnavailable
 	n = start(t, func(c *api.Config) { held.log, c.Members = c.History, view; c.History = held })
 	got = nil
 	for _, m := range into[list[member]](t, n.do(t, "GET", "/api/cluster/members", "")).Items {

@@ -286,7 +286,7 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 	into[integration](t, n.do(t, "PUT", "/api/integrations/everybodys", `{"vendor":"slack","settings":{"channel":"#everybody"}}`))
 	into[event.Mapping](t, n.do(t, "PUT", "/api/mappings/everybodys", `{"pattern":"supplier:dashboard:beta","targets":[{"integration":"alpha-crm"},{"category":"slack-notifications"}]}`))
 	old := time.Now().Add(-time.Minute)
-	must(t, n.journal.Enqueue(t.Context(), &event.Delivery{
+	must(t, n.journal.Work.Enqueue(t.Context(), &event.Delivery{
 		V: event.Version, ID: "dlv_alpha", Integration: "alpha-crm", Channel: "supplier:dashboard:alpha", AcceptedAt: old, RoutedAt: old, Body: json.RawMessage(`{}`),
 	}))
 	n.numbers.attempts = []analytics.AttemptRow{{DeliveryID: "dlv_alpha", Integration: "alpha-crm"}}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // The stored response to an idempotent write can hold a whole wedding, so an erasure removes it.
@@ -55,10 +57,10 @@ func (k *idempotencyRecord) isAbout(who *event.DataSubject) bool {
 
 // answerWatcher is implemented by Answers that can be searched.
 type answerWatcher interface {
-	WatchKeys(ctx context.Context, filter string, change func(journal.Change), ready func()) error
+	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
 }
 
-var _ answerWatcher = (*journal.Bucket)(nil)
+var _ answerWatcher = (*buckets.Bucket)(nil)
 
 // eraseResponses removes the bodies of the stored responses about the subjects. The records stay, so that a late retry does
 // not bring the data back.
@@ -67,8 +69,8 @@ func (a *API) eraseResponses(ctx context.Context, who subjects) error {
 	if !ok {
 		return nil
 	}
-	emptied, err := journal.Listed(ctx, func(ctx context.Context, found func(journal.Change), ready func()) error {
-		return bucket.WatchKeys(ctx, "*", func(c journal.Change) { // the keys of sessions have two segments
+	emptied, err := buckets.Listed(ctx, func(ctx context.Context, found func(stream.Change), ready func()) error {
+		return bucket.WatchKeys(ctx, "*", func(c stream.Change) { // the keys of sessions have two segments
 			var k idempotencyRecord
 			if json.Unmarshal(c.Data, &k) != nil || len(k.Body) == 0 || !slices.ContainsFunc(who, k.isAbout) {
 				return

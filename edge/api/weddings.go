@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -34,7 +34,7 @@ type erasePersonInput struct {
 
 // ofWedding counts the stored items about a wedding or a person.
 type ofWedding struct {
-	journal.Erased
+	eraser.Erased
 	Weddings  int    `json:"weddings,omitempty" doc:"The couple's wedding, what suppliers outside it have stated about it, and other weddings that mention the subject."`
 	Contacts  int    `json:"contacts,omitempty" doc:"The couple's contact, or the contacts that have the person's address."`
 	Calendars int    `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`

@@ -15,17 +15,18 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Bucket is the log's "config" bucket. [*journal.Bucket] implements it.
+// Bucket is the log's "config" bucket. [*buckets.Bucket] implements it.
 type Bucket interface {
 	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	Delete(ctx context.Context, key string) error
-	WatchKeys(ctx context.Context, filter string, change func(journal.Change), ready func()) error
+	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
 }
 
-var _ Bucket = (*journal.Bucket)(nil)
+var _ Bucket = (*buckets.Bucket)(nil)
 
 // ErrUnknown means that there is no such type.
 var ErrUnknown = errors.New("there is no such event type")
@@ -62,7 +63,7 @@ func Open(ctx context.Context, bucket Bucket, jobs *job.Supervisor, log zerolog.
 	watch := jobs.Watch("event-types-watch", func(ctx context.Context, ready func()) error {
 		return bucket.WatchKeys(ctx, prefix+">", c.applyChange, ready)
 	})
-	if err := journal.Follow(ctx, life, &c.watch, watch); err != nil {
+	if err := buckets.Follow(ctx, life, &c.watch, watch); err != nil {
 		c.Close()
 		return nil, fmt.Errorf("load event types: %w", err)
 	}
@@ -81,7 +82,7 @@ const prefix = "type."
 func keyOf(name string) string { return prefix + strings.ReplaceAll(name, ".", "/") }
 
 // applyChange applies a change from the bucket.
-func (c *Catalogue) applyChange(change journal.Change) {
+func (c *Catalogue) applyChange(change stream.Change) {
 	name := strings.ReplaceAll(strings.TrimPrefix(change.Key, prefix), "/", ".")
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -14,6 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -305,8 +307,8 @@ func appendFailed(ctx context.Context, ev *event.Event, err error) *Reject {
 		return &Reject{Code: code, Status: problem.Status(code), Detail: detail, RetryAfter: after, Err: err}
 	}
 	var overload *event.OverloadError
-	var full *journal.FullError
-	var reused *journal.ReusedIDError
+	var full *layout.FullError
+	var reused *eventlog.ReusedIDError
 	switch {
 	case errors.As(err, &reused):
 		return rej(problem.IDReused, 0, reused.Error()+"; give each event its own id")

@@ -23,6 +23,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -42,11 +44,11 @@ type CalendarConfig struct {
 	Now         func() time.Time // default time.Now
 }
 
-// CalendarBucket stores calendars. [journal.Bucket] implements it.
+// CalendarBucket stores calendars. [buckets.Bucket] implements it.
 type CalendarBucket interface {
 	Codes
 	Delete(ctx context.Context, key string) error
-	WatchKeys(ctx context.Context, filter string, change func(journal.Change), ready func()) error
+	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
 }
 
 // Owners decides whom an event concerns. [registry.Registry] implements it.
@@ -56,7 +58,7 @@ type Owners interface {
 }
 
 var (
-	_ CalendarBucket  = (*journal.Bucket)(nil)
+	_ CalendarBucket  = (*buckets.Bucket)(nil)
 	_ Owners          = (*registry.Registry)(nil)
 	_ api.Calendars   = (*Calendars)(nil)
 	_ api.PortalStore = (*Calendars)(nil)

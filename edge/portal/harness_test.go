@@ -25,6 +25,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
@@ -126,7 +127,7 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	must(t, err)
 	sealer, err := registry.NewSealer(key)
 	must(t, err)
-	buckets := map[string]*journal.Bucket{}
+	buckets := map[string]*buckets.Bucket{}
 	for _, name := range []string{"config", "secrets", "answers"} {
 		buckets[name], err = n.journal.KV(t.Context(), name)
 		must(t, err)

@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -28,7 +28,7 @@ func shortHash(text string) string {
 	return fmt.Sprintf("%x", sum[:12])
 }
 
-func (n *node) config(t *testing.T) *journal.Bucket {
+func (n *node) config(t *testing.T) *buckets.Bucket {
 	t.Helper()
 	config, err := n.journal.KV(t.Context(), "config")
 	must(t, err)

@@ -15,7 +15,7 @@ import (
 func (s *scene) awaitHeld(supplier string, n uint64) {
 	s.t.Helper()
 	testkit.Eventually(s.t, "the held deliveries of "+supplier, func() (uint64, bool) {
-		held, err := s.journal.HeldFor(s.t.Context(), supplier)
+		held, err := s.journal.Work.Scheduled.Counts(s.t.Context(), supplier)
 		return held[supplier].Count, err == nil && held[supplier].Count == n
 	})
 }

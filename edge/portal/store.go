@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // read decodes a key's value and returns its revision, even if the value is invalid. A missing key has the revision 0.
@@ -50,7 +52,7 @@ func modify[T any](ctx context.Context, bucket Codes, key string, edit func(*T) 
 
 // each calls do for every value whose key has the prefix, and passes the rest of the key.
 func each(ctx context.Context, bucket CalendarBucket, prefix string, do func(id string, data []byte) error) error {
-	all, err := journal.Listed(ctx, func(ctx context.Context, change func(journal.Change), ready func()) error {
+	all, err := buckets.Listed(ctx, func(ctx context.Context, change func(stream.Change), ready func()) error {
 		return bucket.WatchKeys(ctx, prefix+"*", change, ready)
 	})
 	for _, value := range all {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/edge/internal/batch"
 	"github.com/wedsync/wedsync/edge/internal/window"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -26,7 +26,7 @@ const (
 
 // Peers connects a node to the other nodes. *journal.Journal implements it.
 type Peers interface {
-	Join(ctx context.Context, topic string, merge func([]byte), snapshot func() [][]byte) (*journal.Topic, error)
+	Join(ctx context.Context, topic string, merge func([]byte), snapshot func() [][]byte) (*bus.Topic, error)
 }
 
 // budgets enforces each integration's hourly webhook limit across all nodes. Each node decides from the counts
@@ -34,7 +34,7 @@ type Peers interface {
 type budgets struct {
 	*window.Counter[string]
 	now    func() time.Time
-	topic  *journal.Topic // nil on a single node
+	topic  *bus.Topic // nil on a single node
 	unsent batch.Queue[webhookCount]
 }
 

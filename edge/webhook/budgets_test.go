@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
 	"github.com/wedsync/wedsync/loadtest/natstest"
@@ -28,7 +29,7 @@ type countingPeers struct {
 	heard *atomic.Int64
 }
 
-func (a countingPeers) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
+func (a countingPeers) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*bus.Topic, error) {
 	// The handler waits only a second for the other nodes' counts, which a busy machine may exceed.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), testkit.Timeout)
 	defer cancel()
@@ -56,7 +57,7 @@ func startBudgetNode(t *testing.T, url string, perHour int, now func() time.Time
 	t.Cleanup(func() { must(t, j.Close(context.Background())) })
 	c, d := &collector{}, &budgetNode{mux: http.NewServeMux()}
 	h, err := webhook.New(webhook.Config{
-		Directory: only{&scripted{}}, Publisher: c, Seen: c, Auditor: c, Now: now, PerHour: perHour, Peers: countingPeers{j, &d.heard},
+		Directory: only{&scripted{}}, Publisher: c, Seen: c, Auditor: c, Now: now, PerHour: perHour, Peers: countingPeers{j.Bus, &d.heard},
 	})
 	must(t, err)
 	d.close = sync.OnceFunc(h.Close)
@@ -159,7 +160,7 @@ type fakePeers struct {
 	err     error
 }
 
-func (d *fakePeers) Join(_ context.Context, _ string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
+func (d *fakePeers) Join(_ context.Context, _ string, heard func([]byte), present func() [][]byte) (*bus.Topic, error) {
 	d.heard, d.present = heard, present
 	return nil, d.err
 }
@@ -200,8 +201,8 @@ func TestSharedCounts(t *testing.T) {
 	}
 	parts := peers.present()
 	for _, part := range parts {
-		if len(part) > journal.MaxTold {
-			t.Errorf("a part has %d bytes, at most %d are allowed", len(part), journal.MaxTold)
+		if len(part) > bus.MaxTold {
+			t.Errorf("a part has %d bytes, at most %d are allowed", len(part), bus.MaxTold)
 		}
 	}
 	other, _ := nodeWithFakePeers(t, 10)

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
@@ -249,8 +250,8 @@ func (*collector) Claim(context.Context, string, string) (uint64, bool, error) {
 
 func (*collector) Put(context.Context, string, []byte) (uint64, error) { return 1, nil }
 
-func (*collector) Get(context.Context, string) (journal.Value, error) {
-	return journal.Value{}, journal.ErrNotFound
+func (*collector) Get(context.Context, string) (stream.Value, error) {
+	return stream.Value{}, journal.ErrNotFound
 }
 
 func (*collector) Update(context.Context, string, []byte, uint64) (uint64, error) { return 1, nil }

@@ -13,7 +13,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
@@ -69,11 +70,11 @@ type Seen interface {
 	// Put records the event's sequence number.
 	Put(ctx context.Context, id string, seq []byte) (revision uint64, err error)
 	// Get and Update read and replace the entry of a series of messages.
-	Get(ctx context.Context, key string) (journal.Value, error)
+	Get(ctx context.Context, key string) (stream.Value, error)
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 }
 
-var _ Seen = (*journal.Bucket)(nil)
+var _ Seen = (*buckets.Bucket)(nil)
 
 // Inboxes stores the recent outcomes of each integration's webhooks. registry.Inboxes implements it.
 type Inboxes interface {

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -91,7 +92,7 @@ func (n *node) Publish(ctx context.Context, d ingest.Draft) (ingest.Receipt, err
 
 // seenBucket wraps the "seen" bucket so that tests can make it fail.
 type seenBucket struct {
-	*journal.Bucket
+	*buckets.Bucket
 	mu         sync.Mutex
 	claim, put error
 	last       string // the most recently claimed ID

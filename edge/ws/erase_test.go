@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 )
 
 // erase removes the events with these numbers, as the erasure of a wedding does.
@@ -16,7 +16,7 @@ func (n *node) erase(those ...int) {
 	for _, i := range those {
 		texts = append(texts, fmt.Sprintf(`{"n":%d}`, i))
 	}
-	got, err := n.journal.Erase(n.tb.Context(), journal.Selection{
+	got, err := n.journal.Eraser.Erase(n.tb.Context(), eraser.Selection{
 		Event:    func(ev *event.Event) bool { return ev.Channel == channel && slices.Contains(texts, string(ev.Payload)) },
 		Delivery: func(*event.Delivery) bool { return false },
 	}, false)

@@ -10,7 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/edge/internal/batch"
 )
 
@@ -44,8 +44,8 @@ type arrivalBatch struct {
 // Delivery is best effort: a client that needs an exact list must request the channel's presence.
 type arrivals struct {
 	hub     *hub
-	topic   *journal.Topic       // nil on a single node
-	rooms   *journal.Rooms       // nil on a single node
+	topic   *bus.Topic           // nil on a single node
+	rooms   *bus.Rooms           // nil on a single node
 	pending batch.Queue[arrival] // its order keeps a leave from overtaking its join
 }
 

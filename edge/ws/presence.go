@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
@@ -31,7 +31,7 @@ type Nodes interface {
 	// Handle registers h for requests of the given kind from other nodes.
 	Handle(kind string, h peers.Handler)
 	// Join subscribes to the other nodes' broadcasts on a topic.
-	Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error)
+	Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*bus.Topic, error)
 }
 
 var errTooManyPresent = errors.New("the channel has too many clients to list")

@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/edge/ws"
 	"github.com/wedsync/wedsync/loadtest/natstest"
@@ -29,7 +30,7 @@ type fakeCluster struct {
 }
 
 type clusterMember struct {
-	*journal.Journal
+	*bus.Bus
 	cluster *fakeCluster
 	name    string
 }
@@ -88,7 +89,7 @@ func startCluster(t *testing.T, names []string, change ...func(*ws.Config)) (*fa
 				t.Error(err)
 			}
 		})
-		among := func(c *ws.Config) { c.Nodes, c.Node = clusterMember{j, s, name}, name }
+		among := func(c *ws.Config) { c.Nodes, c.Node = clusterMember{j.Bus, s, name}, name }
 		nodes = append(nodes, startNode(t, j, append([]func(*ws.Config){among}, change...)...))
 	}
 	return s, nodes
@@ -205,7 +206,7 @@ func TestClientsOfADeadNodeLeave(t *testing.T) {
 	}
 
 	// The node restarts before the others notice that it was gone.
-	startNode(t, nodes[1].journal, func(c *ws.Config) { c.Nodes, c.Node = clusterMember{nodes[1].journal, s, "n2"}, "n2" })
+	startNode(t, nodes[1].journal, func(c *ws.Config) { c.Nodes, c.Node = clusterMember{nodes[1].journal.Bus, s, "n2"}, "n2" })
 	c.keepAs(list, "watcher")
 }
 
@@ -319,7 +320,7 @@ func FuzzArrivals(f *testing.F) {
 	j := openJournal(f)
 	heard := make(chan func([]byte), 1)
 	n := startNode(f, j, func(c *ws.Config) {
-		c.Nodes = eavesdropper{clusterMember{j, &fakeCluster{handlers: map[string]map[string]peers.Handler{}}, "n1"}, heard}
+		c.Nodes = eavesdropper{clusterMember{j.Bus, &fakeCluster{handlers: map[string]map[string]peers.Handler{}}, "n1"}, heard}
 	})
 	tell := <-heard
 	c := dialConnected(f, n, all(f))
@@ -343,7 +344,7 @@ type eavesdropper struct {
 	heard chan<- func([]byte)
 }
 
-func (e eavesdropper) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
+func (e eavesdropper) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*bus.Topic, error) {
 	e.heard <- heard
 	return e.clusterMember.Join(ctx, topic, heard, present)
 }

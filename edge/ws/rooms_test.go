@@ -42,7 +42,7 @@ func startRelayed(t *testing.T, size int, change ...func(*ws.Config)) *relayedCl
 			}
 		})
 		among := func(c *ws.Config) {
-			c.Nodes, c.Node, c.CheckInterval = clusterMember{j, s.fakeCluster, name}, name, time.Hour
+			c.Nodes, c.Node, c.CheckInterval = clusterMember{j.Bus, s.fakeCluster, name}, name, time.Hour
 		}
 		s.nodes, s.relays = append(s.nodes, startNode(t, j, append([]func(*ws.Config){among}, change...)...)), append(s.relays, relay)
 	}

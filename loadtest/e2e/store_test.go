@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -129,7 +130,7 @@ func TestStoreRefused(t *testing.T) {
 		node := newTestNode(t, "--clickhouse", "off")
 		node.start(ctx)
 		node.stop(ctx)
-		want := &journal.ShardCountError{Path: filepath.Join(node.cfg.Dir, "log"), Stored: 8, Wanted: 4}
+		want := &logerr.ShardCountError{Path: filepath.Join(node.cfg.Dir, "log"), Stored: 8, Wanted: 4}
 		refused(t, serve(ctx, t, node.cfg.Dir, "--set", "log.shards=4"), want.Error())
 	})
 	t.Run("not writable", func(t *testing.T) {

@@ -28,7 +28,7 @@ func (d deliveryStatus) hasResult() bool {
 // newStatuses returns the status of each event that has been published since the last call.
 func (w *world) newStatuses() (all []eventStatus) {
 	var events []*event.Event
-	must.Do(w.nodes[0].Journal.EachEvent(w.ctx, func(ev *event.Event) {
+	must.Do(w.nodes[0].Journal.Eraser.EachEvent(w.ctx, func(ev *event.Event) {
 		if !slices.Contains(w.judgedEvents, ev.ID) {
 			w.judgedEvents = append(w.judgedEvents, ev.ID)
 			events = append(events, ev)

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 	"github.com/wedsync/wedsync/actors/keeper/suppression"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 )
 
 // Service erases data on request.
@@ -52,7 +52,7 @@ type Erase struct {
 	Agency  string
 	Records bool // also erase the records in the log, for nodes without ClickHouse
 	Only    bool // count the data without erasing it
-	// Found, if not nil, is called with each matching item. If Only is set, other people's data is left out. See journal.Selection.
+	// Found, if not nil, is called with each matching item. If Only is set, other people's data is left out. See eraser.Selection.
 	Found func(kind string, data []byte)
 	// Finish, if not nil, is called when only the stored weddings are left to erase. It erases the data in other stores.
 	// If it fails, the weddings remain, so that the next attempt still finds a couple's other IDs.
@@ -65,7 +65,7 @@ type Erase struct {
 
 // Erase removes the selected data, in passes until none is left, and returns the counts of removed and remaining items.
 // The stored weddings go last, because they link a couple's IDs.
-func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
+func (s *Service) Erase(ctx context.Context, what Erase) (removed, left eraser.Erased, err error) {
 	subject := what.Subject
 	if subject == nil {
 		if subject, err = s.Privacy.Subject(ctx, what.Agency, what.Wedding, what.Person, what.Country); err != nil {
@@ -83,7 +83,7 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 	}
 	if selection := all.selection(subject, what.Records); what.Only {
 		selection.Found = export(subject, what.Found)
-		left, err = s.Journal.Erase(ctx, selection, true)
+		left, err = s.Journal.Eraser.Erase(ctx, selection, true)
 	} else {
 		removed, left, err = s.eraseLog(ctx, all, selection, what.Wedding)
 	}
@@ -118,7 +118,7 @@ func (s *Service) prepare(ctx context.Context, subject *privacy.Subject) (all er
 		r := eraseRequest{Wedding: cmp.Or(who.Wedding, noWedding), Kind: who.Kind, Keys: subject.Keys, Person: who.Person, Agency: who.Agency, Before: before}
 		all = append(all, s.erasureOf(r, who))
 	}
-	err = s.Journal.EachEvent(ctx, func(ev *event.Event) {
+	err = s.Journal.Eraser.EachEvent(ctx, func(ev *event.Event) {
 		if ev.AcceptedAt.After(before) {
 			return
 		}
@@ -134,7 +134,7 @@ func (s *Service) prepare(ctx context.Context, subject *privacy.Subject) (all er
 	return all, err
 }
 
-func (s *Service) eraseLog(ctx context.Context, all erasures, selection journal.Selection, wedding string) (removed, left journal.Erased, err error) {
+func (s *Service) eraseLog(ctx context.Context, all erasures, selection eraser.Selection, wedding string) (removed, left eraser.Erased, err error) {
 	for _, e := range all {
 		s.Erased.add(e)
 		if err := s.announce(ctx, e); err != nil {
@@ -151,13 +151,13 @@ func (s *Service) eraseLog(ctx context.Context, all erasures, selection journal.
 			return removed, left, s.Notify(ctx, wedding)
 		}
 	}
-	left, err = s.Journal.Erase(ctx, selection, true)
+	left, err = s.Journal.Eraser.Erase(ctx, selection, true)
 	return removed, left, err
 }
 
 // erasePass erases the selected data from the log. It records each pending delivery as withdrawn before it is removed,
 // because analytics would otherwise wait for its result.
-func (s *Service) erasePass(ctx context.Context, selection journal.Selection) (journal.Erased, error) {
+func (s *Service) erasePass(ctx context.Context, selection eraser.Selection) (eraser.Erased, error) {
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
 	if selection.Record == nil { // otherwise the pending records are erased too
@@ -172,7 +172,7 @@ func (s *Service) erasePass(ctx context.Context, selection journal.Selection) (j
 			}
 		}
 	}
-	gone, err := s.Journal.Erase(ctx, selection, false)
+	gone, err := s.Journal.Eraser.Erase(ctx, selection, false)
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
@@ -218,8 +218,8 @@ func (s *Service) erasureOf(r eraseRequest, who *event.DataSubject) erasure {
 func eventKey(channel, id string) string { return channel + "\x00" + id }
 
 // selection returns the filters for the log.
-func (all erasures) selection(subject *privacy.Subject, records bool) journal.Selection {
-	s := journal.Selection{
+func (all erasures) selection(subject *privacy.Subject, records bool) eraser.Selection {
+	s := eraser.Selection{
 		Event: func(ev *event.Event) bool {
 			return slices.ContainsFunc(all, func(e erasure) bool {
 				if ev.AcceptedAt.After(e.Before) {

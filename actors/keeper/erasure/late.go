@@ -7,12 +7,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 )
 
 // eraseLateNotices erases the log again if the wedding has sent an update, a reminder or a notice during its erasure. Its
 // timers run until it is deleted, and an erasure covers only the events from before its start.
-func (s *Service) eraseLateNotices(ctx context.Context, subject *privacy.Subject, earlier erasures, what Erase) (removed, left journal.Erased, err error) {
+func (s *Service) eraseLateNotices(ctx context.Context, subject *privacy.Subject, earlier erasures, what Erase) (removed, left eraser.Erased, err error) {
 	for range erasePasses {
 		all, err := s.prepare(ctx, subject)
 		if err != nil || !slices.ContainsFunc(all, func(e erasure) bool { return e.hasNotices }) {
@@ -21,7 +21,7 @@ func (s *Service) eraseLateNotices(ctx context.Context, subject *privacy.Subject
 		all.inherit(earlier)
 		earlier = all
 
-		var gone journal.Erased
+		var gone eraser.Erased
 		gone, left, err = s.eraseLog(ctx, all, all.selection(subject, what.Records), what.Wedding)
 		removed.Add(gone)
 		if err != nil {

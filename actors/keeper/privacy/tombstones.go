@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const (
@@ -95,7 +96,7 @@ func (s *Service) Tombstones(ctx context.Context) (Tombstones, error) {
 	return s.decodeTombstones(stored), nil
 }
 
-func (s *Service) decodeTombstones(stored journal.Value) (all Tombstones) {
+func (s *Service) decodeTombstones(stored stream.Value) (all Tombstones) {
 	if len(stored.Data) > 0 && event.Decode(stored.Data, &all) != nil {
 		s.Log.Warn().Msg("cannot decode the times of erasures; ignoring them")
 		return nil
@@ -109,7 +110,7 @@ func (s *Service) AddTombstones(ctx context.Context, who *Subject) error {
 	if len(names) == 0 {
 		return nil
 	}
-	_, err := logops.Change(ctx, s.ConfigBucket().Patient(), tombstonesKey, func(stored journal.Value) ([]byte, error) {
+	_, err := logops.Change(ctx, s.ConfigBucket().Patient(), tombstonesKey, func(stored stream.Value) ([]byte, error) {
 		now := s.Now().UTC()
 		all := slices.DeleteFunc(s.decodeTombstones(stored), func(t tombstone) bool { return now.Sub(t.At) > tombstoneLife })
 		for _, name := range names {

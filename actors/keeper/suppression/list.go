@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/waits"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // List is this node's copy of the suppression list. Its methods may be called concurrently.
@@ -58,7 +58,7 @@ func (l *List) Fingerprint() (hash, revision uint64) {
 	return l.digest, l.revision
 }
 
-func (l *List) apply(c journal.Change) {
+func (l *List) apply(c stream.Change) {
 	g := l.decode(c.Value)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -71,7 +71,7 @@ func (l *List) apply(c journal.Change) {
 	l.revision, l.changed = max(l.revision, c.Revision), make(chan struct{})
 }
 
-func (l *List) decode(stored journal.Value) group {
+func (l *List) decode(stored stream.Value) group {
 	var g group
 	if len(stored.Data) > 0 && event.Decode(stored.Data, &g) != nil {
 		l.common.Log.Warn().Str("key", stored.Key).Msg("cannot decode a group of unreachable addresses; treating them as reachable")
@@ -179,7 +179,7 @@ func (l *List) Erase(ctx context.Context, who *event.DataSubject) error {
 // change edits a stored group, and returns when this node's copy has the result. It also stores a group that edit has left
 // unchanged, because the read may have come from a lagging replica.
 func (l *List) change(ctx context.Context, name string, edit func(group)) error {
-	revision, err := logops.Change(ctx, l.common.ConfigBucket().Patient(), name, func(stored journal.Value) ([]byte, error) {
+	revision, err := logops.Change(ctx, l.common.ConfigBucket().Patient(), name, func(stored stream.Value) ([]byte, error) {
 		g := l.decode(stored)
 		edit(g)
 		if stored.Revision == 0 && len(g) == 0 {

@@ -10,7 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/queue/quota"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 )
 
 // Actors reaches the integrations' actors. *integration.Client implements it, and documents the methods.
@@ -22,7 +23,7 @@ type Actors interface {
 // Shards describes the shards. *tree.Directory implements it, and documents the methods.
 type Shards interface {
 	AssignedNode(id string) string
-	Scheduled(ids []string) map[string]journal.HeldCount
+	Scheduled(ids []string) map[string]scheduled.Count
 }
 
 // Service reports the health of integrations on all nodes. Its methods may be called concurrently.
@@ -35,8 +36,8 @@ type Service struct {
 	actors      Actors
 	shards      Shards
 	circuits    *circuits.Service
-	inboxCache  *journal.SeenCache
-	healthCache *journal.SeenCache
+	inboxCache  *buckets.SeenCache
+	healthCache *buckets.SeenCache
 	unsent      UnsentTracker
 }
 
@@ -47,8 +48,8 @@ func New(common *deps.Common, actors Actors, shards Shards, breakers *circuits.S
 		actors:      actors,
 		shards:      shards,
 		circuits:    breakers,
-		inboxCache:  common.Journal.SeenCache(registry.InboxPrefix),
-		healthCache: common.Journal.SeenCache(healthPrefix),
+		inboxCache:  common.Journal.Buckets.SeenCache(registry.InboxPrefix),
+		healthCache: common.Journal.Buckets.SeenCache(healthPrefix),
 	}
 }
 

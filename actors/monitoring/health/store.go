@@ -9,8 +9,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 )
 
 // healthPrefix, followed by an integration's ID, is the key of its health in the "seen" bucket. The value is the
@@ -72,8 +72,8 @@ func (s *Store) publishHealth(ctx context.Context, h event.Health) error {
 }
 
 // ScheduledCounts counts the scheduled deliveries of one integration, or of all if integration is empty.
-func (s *Store) ScheduledCounts(ctx context.Context, integration string) map[string]journal.HeldCount {
-	counts, err := s.Journal.HeldFor(ctx, integration)
+func (s *Store) ScheduledCounts(ctx context.Context, integration string) map[string]scheduled.Count {
+	counts, err := s.Journal.Work.Scheduled.Counts(ctx, integration)
 	if err != nil && ctx.Err() == nil {
 		s.Log.Warn().Err(err).Msg("cannot count held deliveries; health reports omit them")
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
@@ -28,16 +28,16 @@ type healthsRequest struct {
 }
 
 type healthsResponse struct {
-	Healths   []event.Health               `json:"healths"`
-	More      bool                         `json:"more"`
-	Last      string                       `json:"last,omitempty"` // the last ID that the response covers
-	Scheduled map[string]journal.HeldCount `json:"held"`           // never nil
+	Healths   []event.Health             `json:"healths"`
+	More      bool                       `json:"more"`
+	Last      string                     `json:"last,omitempty"` // the last ID that the response covers
+	Scheduled map[string]scheduled.Count `json:"held"`           // never nil
 }
 
 // surveyResult is what the leaseholders have reported, by integration.
 type surveyResult struct {
 	live           map[string]event.Health
-	scheduled      map[string]journal.HeldCount
+	scheduled      map[string]scheduled.Count
 	lacksScheduled bool            // some node did not report the requested counts
 	silent         map[string]bool // the nodes that did not respond completely
 }
@@ -94,17 +94,17 @@ func (s *Service) Handler() peers.Handler { return remote.Serve(s.serveHealths) 
 
 // serveHealths returns one page of this node's reports to another node.
 func (s *Service) serveHealths(ctx context.Context, r healthsRequest) (healthsResponse, error) {
-	live, scheduled := s.reportsHere(ctx, r)
-	ids := slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(scheduled))
+	live, counts := s.reportsHere(ctx, r)
+	ids := slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(counts))
 	ids = slices.DeleteFunc(ids, func(id string) bool { return id <= r.After })
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
-	a := healthsResponse{More: len(ids) > healthsPage, Scheduled: map[string]journal.HeldCount{}}
+	a := healthsResponse{More: len(ids) > healthsPage, Scheduled: map[string]scheduled.Count{}}
 	for _, id := range ids[:min(len(ids), healthsPage)] {
 		if h, ok := live[id]; ok {
 			a.Healths = append(a.Healths, h)
 		}
-		if count, ok := scheduled[id]; ok {
+		if count, ok := counts[id]; ok {
 			a.Scheduled[id] = count
 		}
 		a.Last = id
@@ -113,11 +113,11 @@ func (s *Service) serveHealths(ctx context.Context, r healthsRequest) (healthsRe
 }
 
 // reportsHere returns the requested reports and counts of this node's shards.
-func (s *Service) reportsHere(ctx context.Context, r healthsRequest) (live map[string]event.Health, scheduled map[string]journal.HeldCount) {
+func (s *Service) reportsHere(ctx context.Context, r healthsRequest) (live map[string]event.Health, counts map[string]scheduled.Count) {
 	live = s.actors.Survey(ctx, r.IDs)
-	scheduled = map[string]journal.HeldCount{}
+	counts = map[string]scheduled.Count{}
 	if r.Scheduled {
-		scheduled = s.shards.Scheduled(r.IDs)
+		counts = s.shards.Scheduled(r.IDs)
 	}
 	if r.Notable {
 		works := map[string]bool{} // by vendor
@@ -129,5 +129,5 @@ func (s *Service) reportsHere(ctx context.Context, r healthsRequest) (live map[s
 			return repeats
 		})
 	}
-	return live, scheduled
+	return live, counts
 }

@@ -19,7 +19,7 @@ func (s *Service) Unreviewed(ctx context.Context) map[string]map[string]bool {
 	if !s.WasRestored(ctx) {
 		return nil
 	}
-	c, queue := &s.review, s.Journal.ReviewQueue()
+	c, queue := &s.review, s.Journal.Work.ReviewQueue()
 	counts, err := queue.Counts(ctx)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
@@ -25,8 +26,8 @@ import (
 type (
 	// Log lists the core nodes and the work queue. [*journal.Journal] implements it.
 	Log interface {
-		CoreNodes(ctx context.Context) ([]journal.CoreNode, error)
-		Waiting(ctx context.Context, after uint64, limit int) ([]journal.Parked, error)
+		CoreNodes(ctx context.Context) ([]nodehealth.CoreNode, error)
+		Waiting(ctx context.Context, after uint64, limit int) ([]event.QueueEntry, error)
 	}
 	// Members lists the cluster's nodes.
 	Members interface{ View() *cluster.View }

@@ -13,8 +13,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics/live"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 )
 
 // Service answers status queries. Its methods may be called concurrently.
@@ -23,7 +23,7 @@ type Service struct {
 	Book *live.Book
 	// AskActor asks an integration's actor about pending deliveries. It returns false if the actor did not respond.
 	AskActor        func(ctx context.Context, integration string, deliveries []string) (Pending, bool)
-	ScheduledCounts func(ctx context.Context, integration string) map[string]journal.HeldCount
+	ScheduledCounts func(ctx context.Context, integration string) map[string]scheduled.Count
 	// Relayed returns the updates that bring an event's change to further recipients. One that is only due has no ID.
 	Relayed func(ctx context.Context, ev *event.Event) ([]*event.Delivery, error)
 	// Unreviewed returns, by integration, the IDs of the deliveries that wait for a review after a restore.

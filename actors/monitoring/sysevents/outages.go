@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wording"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
 )
 
@@ -142,7 +142,7 @@ func (s *Service) suspects(ctx context.Context, known map[string]outage) []strin
 }
 
 // outagesIn returns the stored outages by integration ID.
-func outagesIn(ctx context.Context, config *journal.Bucket) (map[string]outage, error) {
+func outagesIn(ctx context.Context, config *buckets.Bucket) (map[string]outage, error) {
 	stored, err := config.List(ctx, outagePrefix+"*")
 	all := map[string]outage{}
 	for _, v := range stored {

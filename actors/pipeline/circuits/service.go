@@ -21,8 +21,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/metrics"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const (
@@ -100,7 +100,7 @@ func New(cfg Config) *Service {
 
 // Follow keeps this node's copies up to date, until ctx is done or the log fails.
 func (s *Service) Follow(ctx context.Context) error {
-	apply := func(c journal.Change) { s.apply(strings.TrimPrefix(c.Key, keyPrefix), decode(c.Data), c.Revision) }
+	apply := func(c stream.Change) { s.apply(strings.TrimPrefix(c.Key, keyPrefix), decode(c.Data), c.Revision) }
 	return s.cfg.Seen().WatchKeys(ctx, keyPrefix+"*", apply, func() { waits.Close(s.loaded) })
 }
 
@@ -155,7 +155,7 @@ func (s *Service) change(ctx context.Context, a Account, edit func(circuit.State
 		return changed
 	}
 	_, revision := s.read(a.ID) // applies if the value has expired
-	written, err := logops.Change(ctx, s.cfg.Seen(), keyPrefix+a.ID, func(stored journal.Value) ([]byte, error) {
+	written, err := logops.Change(ctx, s.cfg.Seen(), keyPrefix+a.ID, func(stored stream.Value) ([]byte, error) {
 		revision = cmp.Or(stored.Revision, revision)
 		if !step(decode(stored.Data)) {
 			return nil, nil

@@ -21,6 +21,7 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 )
 
 // Services are the dependencies that all Logs of a node share.
@@ -38,7 +39,7 @@ type Services struct {
 type Log struct {
 	*Services
 	integration string
-	queue       *journal.Queue
+	queue       *workqueue.Queue
 	persist     logops.RetryFunc
 	fullLog     zerolog.Logger // sampled, because the Inbox retries often
 }
@@ -46,7 +47,7 @@ type Log struct {
 // Open returns the Log of an integration. persist must write only while the caller's lease is valid.
 func (s *Services) Open(integration string, persist logops.RetryFunc) *Log {
 	return &Log{
-		Services: s, integration: integration, queue: s.Journal.Queue(integration), persist: persist,
+		Services: s, integration: integration, queue: s.Journal.Work.Queue(integration), persist: persist,
 		fullLog: s.Log.With().Str("integration", integration).Logger().Sample(&zerolog.BurstSampler{Burst: 1, Period: 5 * time.Second}),
 	}
 }
@@ -65,7 +66,7 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 	step(op.Durable, "syncing the work queue", l.queue.SyncRemovals)
 	step(op.Retries != nil, "saving the retry state", func(ctx context.Context) error { return l.saveRetries(ctx, op.Retries) })
 	step(op.Look, "listing held deliveries", func(ctx context.Context) (err error) {
-		result.Scheduled, err = l.queue.HeldLanes(ctx)
+		result.Scheduled, err = l.queue.ScheduledLanes(ctx)
 		return err
 	})
 	if len(op.Store) > 0 && err == nil {
@@ -85,7 +86,7 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 	})
 	step(op.Scan, "scanning pending deliveries", func(ctx context.Context) error {
 		entries, err := l.queue.Peek(ctx, op.ScanAfter, scanPage)
-		result.Scan.Entries = collect.Map(entries, func(e journal.Parked) core.Sighting { return core.Sight(e.Seq, e.Delivery) })
+		result.Scan.Entries = collect.Map(entries, func(e event.QueueEntry) core.Sighting { return core.Sight(e.Seq, e.Delivery) })
 		result.Scan.More = len(entries) == scanPage
 		return err
 	})

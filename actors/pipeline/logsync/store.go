@@ -152,12 +152,12 @@ func (l *Log) needsNewID(d *event.Delivery) bool { return !l.StableIDs && len(d.
 
 // appended returns the entries that Store has added to the queue. It returns nil unless every delivery has become a new
 // entry without being changed.
-func (l *Log) appended(writes []core.Write, placed []core.Placement) (entries []journal.Parked) {
+func (l *Log) appended(writes []core.Write, placed []core.Placement) (entries []event.QueueEntry) {
 	for i, w := range writes {
 		if placed[i].Position == 0 || w.LineUp || !l.needsNewID(w.Delivery) {
 			return nil
 		}
-		entries = append(entries, journal.Parked{Seq: placed[i].Position, Delivery: w.Delivery})
+		entries = append(entries, event.QueueEntry{Seq: placed[i].Position, Delivery: w.Delivery})
 	}
 	return entries
 }
@@ -168,7 +168,7 @@ func (l *Log) lineUp(ctx context.Context, lane []write) error {
 		if !w.Delivery.Critical {
 			d := *w.Delivery
 			err := l.persist(ctx, "listing held deliveries", func(ctx context.Context) error {
-				scheduled, err := l.Journal.HeldOn(ctx, d.Channel)
+				scheduled, err := l.Journal.Work.Scheduled.On(ctx, d.Channel)
 				if err == nil {
 					d.NotBefore = scheduled.Behind(&d, l.Now())
 				}

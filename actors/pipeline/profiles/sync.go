@@ -26,6 +26,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/clientsync"
 )
 
 // Errors from syncing client profiles.
@@ -80,11 +81,11 @@ func (s *Syncer) Sync(ctx context.Context, id, syncID string, profiles []event.P
 // Status returns the status of a sync, or journal.ErrNotFound.
 func (s *Syncer) Status(ctx context.Context, id, syncID string) (event.ProfileSync, error) {
 	sync := event.ProfileSync{SyncID: syncID}
-	parts, err := s.Journal.Synced(ctx, id, syncID)
+	parts, err := s.Journal.Clients.Synced(ctx, id, syncID)
 	if err != nil || len(parts) == 0 {
 		return sync, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, cmp.Or(err, journal.ErrNotFound))
 	}
-	slices.SortFunc(parts, func(a, b journal.Synced) int { return strings.Compare(a.ID, b.ID) })
+	slices.SortFunc(parts, func(a, b clientsync.Synced) int { return strings.Compare(a.ID, b.ID) })
 	for _, p := range parts {
 		sync.Add(event.ProfileResult{ClientID: p.ID, Outcome: p.Outcome, Reason: p.Reason})
 	}
@@ -155,7 +156,7 @@ func (q *request) connect(id string) error {
 
 // newProfiles returns the profiles that are not part of the sync yet.
 func (q *request) newProfiles(ctx context.Context, profiles []event.Profile) ([]event.Profile, error) {
-	parts, err := q.Journal.Synced(ctx, q.entry.Integration.ID, q.syncID)
+	parts, err := q.Journal.Clients.Synced(ctx, q.entry.Integration.ID, q.syncID)
 	if err != nil {
 		return nil, fmt.Errorf("actors: sync %s: %w", q.syncID, err)
 	}
@@ -179,10 +180,10 @@ func (q *request) newProfiles(ctx context.Context, profiles []event.Profile) ([]
 // enqueue enqueues the profiles that the vendor does not have, and then stores each client's status. After a crash
 // between the two steps, a retry enqueues the same deliveries again and they are deduplicated.
 func (q *request) enqueue(ctx context.Context, profiles []event.Profile) error {
-	parts, due := make([]journal.Synced, len(profiles)), make([]*event.Delivery, len(profiles))
+	parts, due := make([]clientsync.Synced, len(profiles)), make([]*event.Delivery, len(profiles))
 	err := forEachClient(ctx, len(profiles), func(ctx context.Context, i int) error {
 		p := &profiles[i]
-		parts[i] = journal.Synced{V: event.Version, ID: p.ClientID, Hash: hashOf(p), Outcome: event.ProfilePending, At: q.now}
+		parts[i] = clientsync.Synced{V: event.Version, ID: p.ClientID, Hash: hashOf(p), Outcome: event.ProfilePending, At: q.now}
 		d, err := q.delivery(p)
 		if err != nil {
 			parts[i].Outcome, parts[i].Reason = event.ProfileFailed, routing.Reason(err)
@@ -229,10 +230,10 @@ func forEachClient(ctx context.Context, n int, do func(ctx context.Context, i in
 func (q *request) storeInvalid(ctx context.Context, wrong []event.ProfileResult) (unnoted []event.ProfileResult, err error) {
 	for _, r := range wrong {
 		if event.ValidSegment(r.ClientID) {
-			if err := q.storeStatus(ctx, journal.Synced{V: event.Version, ID: r.ClientID, Outcome: r.Outcome, Reason: r.Reason, At: q.now}); err != nil {
+			if err := q.storeStatus(ctx, clientsync.Synced{V: event.Version, ID: r.ClientID, Outcome: r.Outcome, Reason: r.Reason, At: q.now}); err != nil {
 				return nil, err
 			}
-			if part, err := q.Journal.SyncedClient(ctx, q.entry.Integration.ID, q.syncID, r.ClientID); err != nil || part.Hash == "" {
+			if part, err := q.Journal.Clients.SyncedClient(ctx, q.entry.Integration.ID, q.syncID, r.ClientID); err != nil || part.Hash == "" {
 				continue
 			}
 		}
@@ -242,13 +243,13 @@ func (q *request) storeInvalid(ctx context.Context, wrong []event.ProfileResult)
 }
 
 // storeStatus stores a client's status, and removes it again if the client was erased after the sync was requested.
-func (q *request) storeStatus(ctx context.Context, part journal.Synced) error {
+func (q *request) storeStatus(ctx context.Context, part clientsync.Synced) error {
 	id := q.entry.Integration.ID
-	err := q.Journal.AddSynced(ctx, id, q.syncID, part)
+	err := q.Journal.Clients.AddSynced(ctx, id, q.syncID, part)
 	if err != nil || !q.Erased.Has(&event.Delivery{Channel: event.ProfileChannel(part.ID), WeddingID: part.ID, AcceptedAt: q.now}) {
 		return err
 	}
-	return q.Journal.ForgetClient(ctx, id, q.syncID, part.ID)
+	return q.Journal.Clients.Forget(ctx, id, q.syncID, part.ID)
 }
 
 func (q *request) delivery(p *event.Profile) (_ *event.Delivery, err error) {
@@ -272,11 +273,11 @@ func (q *request) delivery(p *event.Profile) (_ *event.Delivery, err error) {
 // vendorHas reports whether the vendor is known to have exactly this profile. If not, it marks the delivery as queued for
 // the client. Until that delivery finishes, no profile of the client counts as unchanged.
 func (q *request) vendorHas(ctx context.Context, d *event.Delivery) (bool, error) {
-	c, err := q.Journal.Client(ctx, d.Integration, d.WeddingID)
+	c, err := q.Journal.Clients.Get(ctx, d.Integration, d.WeddingID)
 	if err != nil || c.Queued == "" && c.Hash == d.Profile {
 		return err == nil, err
 	}
-	return false, q.Journal.ChangeClient(ctx, d.Integration, d.WeddingID, func(c *journal.Client) {
+	return false, q.Journal.Clients.Change(ctx, d.Integration, d.WeddingID, func(c *clientsync.Client) {
 		c.Queued, c.At = d.ID, q.now
 	})
 }
@@ -291,13 +292,13 @@ func hashOf(p *event.Profile) string {
 // Nothing is stored for a wedding that has been erased.
 func (s *Syncer) Finish(ctx context.Context, d *event.Delivery, result *event.Result, kept event.ProfileOutcome) error {
 	if s.Erased.Has(d) {
-		return s.Journal.ForgetClient(ctx, d.Integration, d.EventID, d.WeddingID)
+		return s.Journal.Clients.Forget(ctx, d.Integration, d.EventID, d.WeddingID)
 	}
-	part, err := s.Journal.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
+	part, err := s.Journal.Clients.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
 	if err != nil && !errors.Is(err, journal.ErrNotFound) {
 		return err
 	}
-	c, err := s.Journal.Client(ctx, d.Integration, d.WeddingID)
+	c, err := s.Journal.Clients.Get(ctx, d.Integration, d.WeddingID)
 	if err != nil {
 		return err
 	}
@@ -313,7 +314,7 @@ func (s *Syncer) Finish(ctx context.Context, d *event.Delivery, result *event.Re
 	}
 	part.V, part.ID, part.At = event.Version, d.WeddingID, s.Now().UTC()
 	_, part.Hash, _ = strings.Cut(d.Profile, ".") // enqueue stores this too, but may not have done so yet
-	err = s.Journal.ChangeClient(ctx, d.Integration, d.WeddingID, func(c *journal.Client) {
+	err = s.Journal.Clients.Change(ctx, d.Integration, d.WeddingID, func(c *clientsync.Client) {
 		switch {
 		case arrived:
 			c.Had, c.Hash = true, d.Profile
@@ -326,23 +327,23 @@ func (s *Syncer) Finish(ctx context.Context, d *event.Delivery, result *event.Re
 		c.At = part.At
 	})
 	if err == nil { // write this last, because a caller that sees the sync finish may start the next one
-		err = s.Journal.PutSynced(ctx, d.Integration, d.EventID, part)
+		err = s.Journal.Clients.PutSynced(ctx, d.Integration, d.EventID, part)
 	}
 	if err != nil || !s.Erased.Has(d) {
 		return err
 	}
-	return s.Journal.ForgetClient(ctx, d.Integration, d.EventID, d.WeddingID)
+	return s.Journal.Clients.Forget(ctx, d.Integration, d.EventID, d.WeddingID)
 }
 
 // MarkPending marks a replayed profile delivery as pending.
 func (s *Syncer) MarkPending(ctx context.Context, d *event.Delivery) error {
-	part, err := s.Journal.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
+	part, err := s.Journal.Clients.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
 	if err == nil {
 		part.Outcome, part.Reason, part.At = event.ProfilePending, "", d.RoutedAt
-		err = s.Journal.PutSynced(ctx, d.Integration, d.EventID, part)
+		err = s.Journal.Clients.PutSynced(ctx, d.Integration, d.EventID, part)
 	}
 	if err != nil && !errors.Is(err, journal.ErrNotFound) { // the sync may have expired
 		return err
 	}
-	return s.Journal.ChangeClient(ctx, d.Integration, d.WeddingID, func(c *journal.Client) { c.Queued, c.At = d.ID, d.RoutedAt })
+	return s.Journal.Clients.Change(ctx, d.Integration, d.WeddingID, func(c *clientsync.Client) { c.Queued, c.At = d.ID, d.RoutedAt })
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 const (
@@ -48,7 +47,7 @@ func (s *Service) ReleaseReviewed(ctx context.Context) {
 // releaseGroups examines the groups that are new, or that wait for a wedding which the index shows as reviewed. It returns the last
 // error, because one group's failure must not stop the others.
 func (s *Service) releaseGroups(ctx context.Context, awaited awaitedReviews, restores int) (failure error) {
-	counts, err := s.Journal.ReviewQueue().Counts(ctx)
+	counts, err := s.Journal.Work.ReviewQueue().Counts(ctx)
 	if err != nil {
 		return err
 	}
@@ -81,12 +80,12 @@ func (s *Service) releaseGroups(ctx context.Context, awaited awaitedReviews, res
 
 // releaseGroup releases the deliveries of a group that need not wait, and returns the keys of the weddings that the others wait for.
 func (s *Service) releaseGroup(ctx context.Context, group string) (awaited []string, err error) {
-	entries, err := s.Journal.ReviewQueue().Read(ctx, group)
+	entries, err := s.Journal.Work.ReviewQueue().Read(ctx, group)
 	if err != nil {
 		return nil, err
 	}
 	check := s.Weddings.NewReviewCheck()
-	var free []journal.Parked
+	var free []event.QueueEntry
 	for _, e := range entries {
 		switch key, err := check.Awaited(ctx, e.Delivery); {
 		case err != nil:
@@ -104,9 +103,9 @@ func (s *Service) releaseGroup(ctx context.Context, group string) (awaited []str
 }
 
 // release moves entries of the review queue to the work queue. Their attempts then compare them with their weddings as usual.
-func (s *Service) release(ctx context.Context, entries []journal.Parked) error {
+func (s *Service) release(ctx context.Context, entries []event.QueueEntry) error {
 	now := s.Now().UTC()
-	var due []journal.Parked
+	var due []event.QueueEntry
 	var integrations []string
 	for _, e := range entries {
 		switch err := s.renew(ctx, e.Delivery); {
@@ -125,7 +124,7 @@ func (s *Service) release(ctx context.Context, entries []journal.Parked) error {
 	if len(due) == 0 {
 		return nil
 	}
-	if err := s.Journal.ReviewQueue().Release(ctx, due, now); err != nil {
+	if err := s.Journal.Work.ReviewQueue().Release(ctx, due, now); err != nil {
 		return err
 	}
 	for _, id := range integrations {
@@ -163,7 +162,7 @@ func (s *Service) reschedule(d *event.Delivery, now time.Time) {
 }
 
 // skip finishes an entry that could not be renewed.
-func (s *Service) skip(ctx context.Context, e journal.Parked, cause error) error {
+func (s *Service) skip(ctx context.Context, e event.QueueEntry, cause error) error {
 	reason := event.ReasonSuperseded
 	if !errors.Is(cause, submit.ErrSuperseded) {
 		reason = routing.Reason(cause)
@@ -176,5 +175,5 @@ func (s *Service) skip(ctx context.Context, e journal.Parked, cause error) error
 	if err := s.Writer.Commit(ctx, &b); err != nil {
 		return err
 	}
-	return s.Journal.ReviewQueue().Remove(ctx, e)
+	return s.Journal.Work.ReviewQueue().Remove(ctx, e)
 }

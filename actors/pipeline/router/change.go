@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // Change is an event that several of this node's channels carry. The first channel that reaches its copy claims the
@@ -34,7 +34,7 @@ type changeKey struct {
 }
 
 // ChangeOf returns the change that an event is a copy of, or nil if the event must be routed alone.
-func (rt *Router) ChangeOf(ev *journal.RoutedEvent) *Change {
+func (rt *Router) ChangeOf(ev *shards.RoutedEvent) *Change {
 	if ev.Event.Copies < 2 || ev.Begun() {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (rt *Router) ChangeOf(ev *journal.RoutedEvent) *Change {
 }
 
 // join adds a copy if it is missing, and reports whether the change has it.
-func (c *Change) join(ev *journal.RoutedEvent) bool {
+func (c *Change) join(ev *shards.RoutedEvent) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	has := slices.Contains(c.seqs, ev.Event.Seq)

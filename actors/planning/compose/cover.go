@@ -218,7 +218,7 @@ const (
 // AwaitRelease waits until the work queue has all the deliveries that were held as long as d, or for about a second.
 func (c *Composer) AwaitRelease(ctx context.Context, d *event.Delivery) {
 	for pause := firstReleasePoll; pause < lastReleasePoll; pause *= 2 {
-		counts, _ := c.Journal.HeldFor(ctx, d.Integration) // after an error, the others are sent separately
+		counts, _ := c.Journal.Work.Scheduled.Counts(ctx, d.Integration) // after an error, the others are sent separately
 		held := counts[d.Integration]
 		if held.Count == 0 || held.Next.After(d.NotBefore) || !backoff.Sleep(ctx, pause) {
 			return

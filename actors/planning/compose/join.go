@@ -18,14 +18,15 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 )
 
-var _ journal.Joiner = (*Composer)(nil)
+var _ scheduled.Joiner = (*Composer)(nil)
 
 // maxEvents limits the events in one message, so that they all fit in the reference that a bounce quotes.
 const maxEvents = 34
 
-// Join implements journal.Joiner. The result is based on the last delivery, so its ID is stable
+// Join implements scheduled.Joiner. The result is based on the last delivery, so its ID is stable
 // for the same events and changes if an event is added. Of a batch, it has the earliest weddings. A message is from one agency.
 func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	if slices.ContainsFunc(ds, func(d *event.Delivery) bool { return d.WeddingID != ds[0].WeddingID }) {
@@ -35,7 +36,7 @@ func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Deliv
 	}
 	agency := c.agencyOf(ds[0])
 	members := collect.Filter(ds, func(d *event.Delivery) bool { return d == ds[0] || c.agencyOf(d) == agency })
-	if journal.Batched(ds[0]) {
+	if scheduled.Batched(ds[0]) {
 		members = c.nextMessage(members)
 	} else if len(members) < len(ds) {
 		return nil, nil
@@ -208,7 +209,7 @@ func (c *Composer) skipReason(ctx context.Context, d *event.Delivery) string {
 	return event.ReasonDigested
 }
 
-// Joined implements journal.Joiner. It records the deliveries that a digest replaced as skipped.
+// Joined implements scheduled.Joiner. It records the deliveries that a digest replaced as skipped.
 func (c *Composer) Joined(ctx context.Context, ds []*event.Delivery) error {
 	var all job.Group // write concurrently, because each write waits for the log's replicas
 	for _, d := range ds {

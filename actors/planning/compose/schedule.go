@@ -121,7 +121,7 @@ func (c *Composer) batch(ctx context.Context, d *event.Delivery, t Timing) (time
 	return due, nil
 }
 
-// Lifted implements journal.Joiner. It reports whether the current mappings would send d immediately.
+// Lifted implements scheduled.Joiner. It reports whether the current mappings would send d immediately.
 func (c *Composer) Lifted(ctx context.Context, d *event.Delivery) bool {
 	if d.Paced && d.Quiet == nil { // no mapping holds it
 		return false

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // adoptedKey exists in the config bucket once Adopt has completed.
@@ -21,7 +22,7 @@ const adoptedKey = "contacts-adopted"
 // Adopt creates the contacts for what the portal and "Correct address" of earlier releases have stored. It changes no
 // integration or mapping. Every node calls it when it starts, so the last node of a rolling upgrade finds what the
 // earlier release stored meanwhile. It returns the number of owners whose contacts it has changed.
-func (s *Service) Adopt(ctx context.Context, config *journal.Bucket) (adopted int, err error) {
+func (s *Service) Adopt(ctx context.Context, config *buckets.Bucket) (adopted int, err error) {
 	_, err = config.Get(ctx, adoptedKey)
 	first := errors.Is(err, journal.ErrNotFound)
 	if err != nil && !first {

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // statePrefix, followed by an integration's ID, is the key of its state in the "seen" bucket. Each read and each failure
@@ -107,7 +108,7 @@ func (s *Service) load(ctx context.Context, a *account) (*state, error) {
 
 // change edits a stored state, to which the reader and tests on any node write.
 func (s *Service) change(ctx context.Context, a *account, edit func(*state)) error {
-	_, err := logops.Change(ctx, s.Seen(), statePrefix+a.id(), func(stored journal.Value) ([]byte, error) {
+	_, err := logops.Change(ctx, s.Seen(), statePrefix+a.id(), func(stored stream.Value) ([]byte, error) {
 		st := a.decode(stored.Data)
 		edit(st)
 		return json.Marshal(st)

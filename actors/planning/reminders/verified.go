@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 const (
@@ -72,7 +73,7 @@ func (v *verifiedSet) add(fingerprint, member uint64) {
 }
 
 // load replaces the set with the stored one, if there is one. That has the fingerprint and then the members, in eight bytes each.
-func (v *verifiedSet) load(ctx context.Context, from *journal.Bucket) error {
+func (v *verifiedSet) load(ctx context.Context, from *buckets.Bucket) error {
 	stored, err := from.Get(ctx, verifiedKey)
 	if errors.Is(err, journal.ErrNotFound) {
 		return nil
@@ -93,7 +94,7 @@ func (v *verifiedSet) load(ctx context.Context, from *journal.Bucket) error {
 }
 
 // save stores the set if it has new members.
-func (v *verifiedSet) save(ctx context.Context, to *journal.Bucket) error {
+func (v *verifiedSet) save(ctx context.Context, to *buckets.Bucket) error {
 	data := v.takeUnsaved()
 	if data == nil {
 		return nil

@@ -87,7 +87,7 @@ func (c *Client) AwaitAccepted(ctx context.Context) error {
 		return err
 	}
 	for {
-		routed, err := c.s.Journal.RoutedUpTo(ctx)
+		routed, err := c.s.Journal.Routing.RoutedUpTo(ctx)
 		if routed >= last || err != nil {
 			return err
 		}

@@ -52,7 +52,7 @@ type report struct {
 func (m *BacklogMeter) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		joining, cancel := context.WithTimeout(ctx, measureEvery)
-		others, err := m.Journal.Join(joining, topic, m.receive, func() [][]byte { return nil })
+		others, err := m.Journal.Bus.Join(joining, topic, m.receive, func() [][]byte { return nil })
 		cancel()
 		if err == nil {
 			defer others.Leave() //nolint:gocritic // the loop ends here

@@ -17,8 +17,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Accounts enforces the rate limits of shared accounts and the owners' message budgets, across all nodes. The state and
@@ -125,7 +125,7 @@ func updateCounter[T any](ctx context.Context, a *Accounts, key string, edit fun
 	}
 	limited, cancel := context.WithTimeout(ctx, counterTimeout)
 	defer cancel()
-	_, err := logops.Change(limited, a.Seen(), key, func(stored journal.Value) ([]byte, error) {
+	_, err := logops.Change(limited, a.Seen(), key, func(stored stream.Value) ([]byte, error) {
 		value := new(T)
 		if json.Unmarshal(stored.Data, value) != nil {
 			value = new(T)

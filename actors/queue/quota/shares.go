@@ -11,7 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 )
 
 // Each owner may use a share of the work queue (queue.go) and of the dead letters (dead.go).
@@ -36,8 +36,8 @@ type Shares struct {
 // share was full, by setting.
 func NewShares(ctx context.Context, common *deps.Common, limits event.OwnerLimits, reached *prometheus.CounterVec) *Shares {
 	s := &Shares{Common: common, ctx: ctx, reached: reached}
-	s.queue = newSharedPart(s, "owners.queuePercent", limits.QueuePercent, s.Journal.QueueUsage)
-	s.dead = newSharedPart(s, "owners.deadPercent", limits.DeadPercent, s.Journal.DeadUsage)
+	s.queue = newSharedPart(s, "owners.queuePercent", limits.QueuePercent, s.Journal.Work.QueueUsage)
+	s.dead = newSharedPart(s, "owners.deadPercent", limits.DeadPercent, s.Journal.Work.DeadUsage)
 	return s
 }
 
@@ -46,7 +46,7 @@ type sharedPart struct {
 	shares   *Shares
 	setting  string
 	percent  int
-	newUsage func() *journal.Usage
+	newUsage func() *workqueue.Usage
 	listed   sync.Once // see listIntegrations
 
 	mu       sync.Mutex
@@ -55,7 +55,7 @@ type sharedPart struct {
 	byIntegration map[string]*share
 }
 
-func newSharedPart(s *Shares, setting string, percent int, newUsage func() *journal.Usage) *sharedPart {
+func newSharedPart(s *Shares, setting string, percent int, newUsage func() *workqueue.Usage) *sharedPart {
 	return &sharedPart{shares: s, setting: setting, percent: percent, newUsage: newUsage, byTenant: map[string]*share{}, byIntegration: map[string]*share{}}
 }
 
@@ -64,7 +64,7 @@ type share struct {
 	part   *sharedPart
 	tenant string
 	lock   *semaphore.Weighted // a lock that yields to a context; its holder may measure and use usage
-	usage  *journal.Usage
+	usage  *workqueue.Usage
 
 	// part.mu guards the remaining fields. Sizes are in bytes.
 	integrations []string

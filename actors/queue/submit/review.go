@@ -24,7 +24,7 @@ func (w *Writer) KeepForReview(ctx context.Context, ds []*event.Delivery) (other
 			others = append(others, d)
 			continue
 		}
-		if err := w.Journal.ReviewQueue().Add(ctx, awaited, d); err != nil {
+		if err := w.Journal.Work.ReviewQueue().Add(ctx, awaited, d); err != nil {
 			return nil, err
 		}
 		kept = append(kept, d)

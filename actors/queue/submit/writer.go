@@ -107,7 +107,7 @@ func (w *Writer) Enqueue(ctx context.Context, ds ...*event.Delivery) error {
 	if err != nil || len(ds) == 0 {
 		return err
 	}
-	if err := w.Journal.Enqueue(ctx, ds...); err != nil {
+	if err := w.Journal.Work.Enqueue(ctx, ds...); err != nil {
 		return err
 	}
 	w.recordPending(ctx, ds)
@@ -155,7 +155,7 @@ func (w *Writer) admit(ctx context.Context, b *Batch) (reserved []quota.Reservat
 // lineUp schedules each delivery that is not critical behind the scheduled deliveries of its lane, even if the quiet hours
 // have changed since those were scheduled.
 func (w *Writer) lineUp(ctx context.Context, b *Batch) error {
-	scheduled, err := w.Journal.HeldOn(ctx, b.Deliveries[0].Channel)
+	scheduled, err := w.Journal.Work.Scheduled.On(ctx, b.Deliveries[0].Channel)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/pipeline/router"
 	"github.com/wedsync/wedsync/actors/queue/admission"
 	"github.com/wedsync/wedsync/actors/tree"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // New returns the factory for a node's channel actors.
@@ -42,7 +42,7 @@ type backlog struct {
 
 // unrouted is an event in a channel's actor.
 type unrouted struct {
-	*journal.RoutedEvent
+	*shards.RoutedEvent
 	change   *router.Change // nil if it is routed alone
 	offered  bool           // Offers has its deliveries
 	assigned bool           // this node knows the current agency of its wedding

@@ -74,7 +74,7 @@ func (h *host) reconcile(self *actor.PID) {
 		case owned != nil && owned.Over():
 			h.cfg.Runtime.Log.Warn().Int("shard", number).Bool("lost", owned.Lease.Lost()).Msg("stopping the shard's actors; this node will claim the shard again if it is still assigned here")
 			h.end(self, owned, time.Now().Add(faultGrace))
-		case owned != nil && !mine && h.cfg.Journal.Failed() != nil: // the log has failed, so no work can finish on this node
+		case owned != nil && !mine && h.cfg.Journal.Health.Failed() != nil: // the log has failed, so no work can finish on this node
 			h.end(self, owned, time.Now().Add(faultGrace))
 		case owned != nil && !mine:
 			h.end(self, owned, h.deadline)

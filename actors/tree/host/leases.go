@@ -10,6 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/tree/shard"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/cluster/lease"
 )
 
 // takeOverPause is the delay between attempts to open a shard's queues.
@@ -32,7 +34,7 @@ func (h *host) takeOver(wanted context.Context, number int) (*shard.Handle, erro
 	if err := h.cfg.AwaitLoaded(wanted); err != nil {
 		return nil, err
 	}
-	lease, err := h.cfg.Journal.Leases().Claim(wanted, journal.ShardLease(number))
+	lease, err := h.cfg.Journal.Leases().Claim(wanted, shards.ShardLease(number))
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +93,7 @@ func (h *host) end(self *actor.PID, owned *shard.Handle, deadline time.Time) {
 	}
 }
 
-func (h *host) release(number int, lease *journal.Lease) {
+func (h *host) release(number int, lease *lease.Lease) {
 	if err := lease.Release(context.Background()); err != nil {
 		h.cfg.Runtime.Log.Warn().Err(err).Int("shard", number).Msg("cannot release the shard's lease; it will be released when the log responds, or it will expire")
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 )
 
 // maxMemory limits the size of the deliveries that a node's integrations keep in memory beyond Config.Capacity.
@@ -25,7 +25,7 @@ type exclusiveWorkers struct {
 
 func (in *integration) openInbox(previous *sync.WaitGroup) {
 	in.inbox = core.NewInbox(core.InboxConfig{
-		ID: rand.Uint64() | 1, Capacity: in.cfg.Capacity, CapacityBytes: in.cfg.CapacityBytes, ScheduleKey: journal.HoldKey, Quiet: in.excuses.HoldQuiet,
+		ID: rand.Uint64() | 1, Capacity: in.cfg.Capacity, CapacityBytes: in.cfg.CapacityBytes, ScheduleKey: scheduled.LaneKey, Quiet: in.excuses.HoldQuiet,
 		Reserve: func(d *event.Delivery) (func(bool), bool) {
 			room, ok := in.cfg.Shares.TryReserve(d)
 			return room.Release, ok

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/tree/integration"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
@@ -21,7 +22,7 @@ type Config struct {
 	Directory *tree.Directory
 	Journal   *journal.Journal
 	Peers     remote.Peers           // nil if there are no other nodes
-	Joiner    journal.Joiner         // combines held deliveries when they are released
+	Joiner    scheduled.Joiner       // combines held deliveries when they are released
 	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes
 	Window    *admission.Window      // admits the events to routing
 	IsUrgent  func(*event.Event) bool

@@ -3,13 +3,13 @@ package shard
 import (
 	"testing"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // exhaust reads events for as long as there is credit, and returns their number.
 func exhaust(c *credit, windowFull bool) (read int) {
 	for room := c.room(windowFull); room > 0; room = c.room(windowFull) {
-		c.pulled(EventsPulled{Events: make([]*journal.RoutedEvent, room)})
+		c.pulled(EventsPulled{Events: make([]*shards.RoutedEvent, room)})
 		read += room
 	}
 	return read
@@ -34,7 +34,7 @@ func TestOpenEventsLeaveRoomForUrgentOnes(t *testing.T) {
 	if read := exhaust(c, false); read != maxOpenEvents || c.earlyRoom() != maxEarlyEvents {
 		t.Errorf("read %d events, and have room for %d urgent ones", read, c.earlyRoom())
 	}
-	c.pulled(EventsPulled{Events: make([]*journal.RoutedEvent, maxEarlyEvents), Early: true})
+	c.pulled(EventsPulled{Events: make([]*shards.RoutedEvent, maxEarlyEvents), Early: true})
 	c.closed(true)
 	if c.earlyRoom() != 1 || c.room(false) != 0 {
 		t.Errorf("closing an urgent event has made room for %d urgent and %d other events", c.earlyRoom(), c.room(false))

@@ -11,12 +11,13 @@ import (
 	"github.com/wedsync/wedsync/actors/tree/integration"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/lease"
 )
 
 // drainingActor is an integration's actor that finishes its calls after its shard has moved.
 type drainingActor struct {
 	*child
-	lease *journal.Lease // nil if it could not be claimed
+	lease *lease.Lease // nil if it could not be claimed
 }
 
 type drainingActors []drainingActor
@@ -38,7 +39,7 @@ func (h *Handle) claimCalls(ctx context.Context, calling []*child) (all draining
 	if claiming.Wait() != nil || !h.Lease.Valid() {
 		return all, false
 	}
-	h.leases.set(collect.Map(all, func(s drainingActor) *journal.Lease { return s.lease })...)
+	h.leases.set(collect.Map(all, func(s drainingActor) *lease.Lease { return s.lease })...)
 	return all, true
 }
 
@@ -60,19 +61,19 @@ func (all drainingActors) release() {
 // leaseSet is the tree.Lease of a shard's actors: first the shard's lease, and then the leases of its draining actors. A node's
 // leases expire together, so any that has not been released speaks for the others.
 type leaseSet struct {
-	all atomic.Pointer[[]*journal.Lease]
+	all atomic.Pointer[[]*lease.Lease]
 }
 
-func (s *leaseSet) set(leases ...*journal.Lease) { s.all.Store(&leases) }
+func (s *leaseSet) set(leases ...*lease.Lease) { s.all.Store(&leases) }
 
-func (s *leaseSet) current() *journal.Lease {
+func (s *leaseSet) current() *lease.Lease {
 	all := *s.all.Load()
 	return cmp.Or(collect.First(all, isKept), all[0])
 }
 
-func isKept(l *journal.Lease) bool { return !l.Lost() }
+func isKept(l *lease.Lease) bool { return !l.Lost() }
 
-func (s *leaseSet) Valid() bool { return slices.ContainsFunc(*s.all.Load(), (*journal.Lease).Valid) }
+func (s *leaseSet) Valid() bool { return slices.ContainsFunc(*s.all.Load(), (*lease.Lease).Valid) }
 
 func (s *leaseSet) Lost() bool { return !slices.ContainsFunc(*s.all.Load(), isKept) }
 

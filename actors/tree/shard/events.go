@@ -6,12 +6,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/queue/admission"
 	"github.com/wedsync/wedsync/actors/tree/channel"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // openEvent is an event that is being routed or has unacknowledged deliveries.
 type openEvent struct {
-	*journal.RoutedEvent
+	*shards.RoutedEvent
 	early  bool              // it was read before its turn
 	place  *list.Element     // in shard.line, or nil
 	ticket *admission.Ticket // nil until its channel has routed it

@@ -10,20 +10,21 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/tree"
 	"github.com/wedsync/wedsync/actors/tree/integration"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/cluster/lease"
 )
 
 // Handle is a shard that this node owns, as the host sees it. It connects the shard's actor to the log. Call Start
 // after [Open], and finally RefuseCommands and HandOver.
 type Handle struct {
 	Number int
-	Lease  *journal.Lease // the host claims and releases it
+	Lease  *lease.Lease // the host claims and releases it
 
 	cfg     *Config
 	own     *tree.Leasehold
 	leases  leaseSet
 	entry   *tree.Entry
-	queue   *journal.Shard
+	queue   *shards.Shard
 	credit  *credit
 	readers sync.WaitGroup
 	watcher sync.WaitGroup
@@ -34,7 +35,7 @@ type Handle struct {
 }
 
 // Open opens the queues of a shard whose lease this node has claimed.
-func Open(ctx context.Context, cfg *Config, number int, lease *journal.Lease) (*Handle, error) {
+func Open(ctx context.Context, cfg *Config, number int, lease *lease.Lease) (*Handle, error) {
 	queue, err := cfg.Journal.Shard(ctx, number, lease)
 	if err != nil {
 		return nil, err

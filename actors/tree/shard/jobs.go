@@ -7,7 +7,7 @@ func (h *Handle) startJobs() {
 	h.watcher.Go(func() { h.cfg.Jobs.ShardLoop(h.own.Workers.Context(), "shard-lease", h.Number, h.watch) })
 	h.startReader("shard-events", func(ctx context.Context) { h.feed(ctx, h.pullEvents) })
 	h.startReader("shard-queue", func(ctx context.Context) { h.feed(ctx, h.pullQueued) })
-	h.startReader("shard-held", h.releaseHeld)
+	h.startReader("shard-held", h.releaseScheduled)
 }
 
 // startReader starts a job that reads the shard's part of the log. A reader that panics may have moved past entries

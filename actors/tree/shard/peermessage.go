@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
@@ -62,7 +62,7 @@ func (h *Handle) refuse(link core.Link) {
 
 // post sends a message to the node that has a shard's lease. It returns false if there is none.
 func (h *Handle) post(shard int, l peerMessage) bool {
-	node := h.cfg.Journal.Leases().Holder(journal.ShardLease(shard))
+	node := h.cfg.Journal.Leases().Holder(shards.ShardLease(shard))
 	if h.cfg.Peers == nil || node == "" {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
 // earlyEvery is how often a shard without credit looks for urgent and light events.
@@ -51,7 +52,7 @@ func (h *Handle) pullEvents(ctx context.Context) (_ any, err error) {
 }
 
 // pullEarly returns urgent and light events, or waits briefly if there are none.
-func (h *Handle) pullEarly(ctx context.Context) ([]*journal.RoutedEvent, error) {
+func (h *Handle) pullEarly(ctx context.Context) ([]*shards.RoutedEvent, error) {
 	room := h.credit.earlyRoom()
 	events, err := h.queue.NextEarly(ctx, room, room-roomForUrgent, h.cfg.IsUrgent)
 	if len(events) > 0 || err != nil {

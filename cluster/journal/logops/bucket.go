@@ -6,10 +6,12 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // PutJSON stores a value in a bucket.
-func PutJSON(ctx context.Context, b *journal.Bucket, key string, value any) error {
+func PutJSON(ctx context.Context, b *buckets.Bucket, key string, value any) error {
 	data, err := json.Marshal(value)
 	if err == nil {
 		_, err = b.Put(ctx, key, data)
@@ -19,7 +21,7 @@ func PutJSON(ctx context.Context, b *journal.Bucket, key string, value any) erro
 
 // Change replaces a key's value by the result of edit, unless that is nil, and starts again after a conflict. edit gets the
 // zero Value for a missing key. The revision is 0 if nothing was stored.
-func Change(ctx context.Context, b *journal.Bucket, key string, edit func(journal.Value) ([]byte, error)) (revision uint64, err error) {
+func Change(ctx context.Context, b *buckets.Bucket, key string, edit func(stream.Value) ([]byte, error)) (revision uint64, err error) {
 	for {
 		stored, err := b.Get(ctx, key)
 		if err != nil && !errors.Is(err, journal.ErrNotFound) {

@@ -254,7 +254,7 @@ func TestAnAgencyIsExportedAndErased(t *testing.T) {
 	for _, path := range []string{"agencies", "weddings", "contacts", "integrations", "mappings", "keys"} {
 		left += product.get(path).text
 	}
-	product.must(product.Journal.EachEvent(t.Context(), func(ev *event.Event) {
+	product.must(product.Journal.Eraser.EachEvent(t.Context(), func(ev *event.Event) {
 		if ev.Channel != "wedsync:erased" { // it has only IDs
 			left += ev.Channel + string(ev.Payload)
 		}

@@ -146,7 +146,7 @@ func (a agency) awaitWedding(id string, want func(reply) bool) (r reply) {
 // published returns the encoded events about a wedding, except those on the system's channels.
 func (a agency) published(id string) (all []string) {
 	a.t.Helper()
-	a.must(a.Journal.EachEvent(a.t.Context(), func(ev *event.Event) {
+	a.must(a.Journal.Eraser.EachEvent(a.t.Context(), func(ev *event.Event) {
 		if ev.Wedding(nil) == id && !strings.HasPrefix(ev.Channel, "wedsync:") {
 			data, err := event.Encode(ev)
 			a.must(err)

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -57,7 +57,7 @@ func (a agency) everythingStored() string {
 	ctx := a.t.Context()
 	var all strings.Builder
 	add := func(name string, data []byte) { all.WriteString(name + " " + string(data) + "\n") }
-	_, err := a.Journal.Erase(ctx, journal.Selection{
+	_, err := a.Journal.Eraser.Erase(ctx, eraser.Selection{
 		Event:    func(ev *event.Event) bool { return ev.Channel != event.ErasedChannel },
 		Delivery: func(d *event.Delivery) bool { return d.Channel != event.ErasedChannel },
 		Client:   func(string, time.Time) bool { return true },

@@ -14,6 +14,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/retention"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/file"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
@@ -127,7 +129,7 @@ func (f fileMemory) Remove() error {
 
 // alertLedger stores alert state under one key of a bucket in the log.
 type alertLedger struct {
-	bucket *journal.Bucket
+	bucket *buckets.Bucket
 	key    string
 }
 
@@ -192,11 +194,11 @@ func (p alertPublisher) Publish(ctx context.Context, n alerts.Notice) error {
 
 // isBlocked reports whether a full work queue keeps a channel's events from being routed.
 func (p alertPublisher) isBlocked(ctx context.Context, channel string) bool {
-	fills, _ := p.node.Journal.Fills(ctx) // an unreachable log has its own alert
-	if !slices.ContainsFunc(fills, func(f journal.Fill) bool { return f.Part == "work" && f.Ratio >= nearlyFull }) {
+	fills, _ := p.node.Journal.Retention.Fills(ctx) // an unreachable log has its own alert
+	if !slices.ContainsFunc(fills, func(f retention.Fill) bool { return f.Part == "work" && f.Ratio >= nearlyFull }) {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, alertRoutingTimeout)
 	defer cancel()
-	return p.node.Journal.AwaitRouted(ctx, []string{channel}) != nil
+	return p.node.Journal.Routing.AwaitRouted(ctx, []string{channel}) != nil
 }

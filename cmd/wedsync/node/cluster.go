@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/file"
@@ -101,14 +102,14 @@ func (n *Node) others() otherNodes { return otherNodes{n.peers, n.Journal, n.mem
 
 // readers returns the other nodes, which read the same configuration, keys and sessions. It returns nil on a
 // single node.
-func (n *Node) readers() journal.Nodes {
+func (n *Node) readers() bus.Nodes {
 	if n.peers == nil {
 		return nil
 	}
 	return n.others()
 }
 
-// Others implements ws.Nodes and journal.Nodes. It lists every other node that accepts peer requests, because
+// Others implements ws.Nodes and bus.Nodes. It lists every other node that accepts peer requests, because
 // such a node may also have clients.
 func (o otherNodes) Others() []string {
 	var names []string
@@ -121,8 +122,8 @@ func (o otherNodes) Others() []string {
 }
 
 // Join implements ws.Nodes.
-func (o otherNodes) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
-	return o.journal.Join(ctx, topic, heard, present)
+func (o otherNodes) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*bus.Topic, error) {
+	return o.journal.Bus.Join(ctx, topic, heard, present)
 }
 
 // openKeyring loads the saved keyring, or creates one from cluster.key if none was saved.

@@ -192,7 +192,7 @@ func (c *collisions) erase(w *marriage) {
 func (c *collisions) checkWeddings() {
 	c.t.Helper()
 	var payloads strings.Builder
-	c.must(c.Journal.EachEvent(c.t.Context(), func(ev *event.Event) { payloads.Write(ev.Payload) }))
+	c.must(c.Journal.Eraser.EachEvent(c.t.Context(), func(ev *event.Event) { payloads.Write(ev.Payload) }))
 	for _, w := range c.weddings {
 		if w.erased {
 			continue

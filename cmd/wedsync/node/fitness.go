@@ -43,7 +43,7 @@ func (n *Node) openFitness(context.Context) error {
 	}
 	c := fitness.Config{
 		Node: n.cfg.Node.Name, Roles: n.cfg.Cluster.roles(), Gossip: n.gossip, Judge: n.judge, Logger: n.part("fitness"),
-		Measure: n.vitals, Exclude: n.Journal.Exclude,
+		Measure: n.vitals, Exclude: n.Journal.Health.Exclude,
 		Changed: func(v fitness.Verdict) { n.clients.Suspend(v.State == fitness.CutOff) },
 	}
 	if n.gossip != nil {
@@ -59,7 +59,7 @@ func (n *Node) openFitness(context.Context) error {
 }
 
 func (n *Node) vitals() fitness.Vitals {
-	return fitness.Vitals{Vitals: n.Journal.Vitals(), Damaged: n.Journal.Damaged(), Vendors: n.System.EgressFault()}
+	return fitness.Vitals{Vitals: n.Journal.Vitals(), Damaged: n.Journal.Integrity.Damaged(), Vendors: n.System.EgressFault()}
 }
 
 // runFitness runs the monitor until ctx is done. It stops the node with ErrRestart if the verdict demands that.

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/retention"
 	"github.com/wedsync/wedsync/edge"
 )
 
@@ -47,15 +47,15 @@ func (n *Node) watchHealth(ctx context.Context) error {
 
 // nearlyFullOf returns the parts of the log that are nearly full. It omits the parts that are expected to stay
 // full: the events while they make room, and the records if ClickHouse is turned off.
-func nearlyFullOf(fills []journal.Fill, clickhouse string) []journal.Fill {
-	return slices.DeleteFunc(slices.Clone(fills), func(f journal.Fill) bool {
+func nearlyFullOf(fills []retention.Fill, clickhouse string) []retention.Fill {
+	return slices.DeleteFunc(slices.Clone(fills), func(f retention.Fill) bool {
 		unused := f.Part == "records" && clickhouse == ClickHouseOff
 		return f.Ratio < nearlyFull || f.MakesRoom || unused
 	})
 }
 
 // howFull describes how full a part of the log is, what happens when it fills up, and the remedy.
-func howFull(f journal.Fill) string {
+func howFull(f retention.Fill) string {
 	if f.Full && !f.GivesWay && f.Part != "events" { // the events have an incident of their own
 		return fmt.Sprintf("%.0f %% full, and already refuses new entries; raise %s", 100*f.Ratio, f.Setting())
 	}
@@ -67,7 +67,7 @@ func howFull(f journal.Fill) string {
 }
 
 // spaceTrouble names the parts of the log that are nearly full.
-func spaceTrouble(fills []journal.Fill, clickhouse string) string {
+func spaceTrouble(fills []retention.Fill, clickhouse string) string {
 	var all []string
 	for _, f := range nearlyFullOf(fills, clickhouse) {
 		all = append(all, f.Part+" is "+howFull(f))
@@ -85,7 +85,7 @@ func diskTrouble(left, least int64, low bool) string {
 
 // filling returns the nearly full parts of the log, for incident reports.
 func (n *Node) filling(ctx context.Context) (all []alerts.Filling) {
-	fills, _ := n.Journal.Fills(ctx) // an unreachable log is reported as a separate incident
+	fills, _ := n.Journal.Retention.Fills(ctx) // an unreachable log is reported as a separate incident
 	for _, f := range nearlyFullOf(fills, n.cfg.ClickHouse.DSN) {
 		all = append(all, alerts.Filling{
 			ID: "space:" + f.Part, What: "log storage for " + cmp.Or(partNames[f.Part], f.Part), How: howFull(f), Refuses: f.Full && f.Part == "events",
@@ -102,7 +102,7 @@ var partNames = map[string]string{
 
 // logTrouble says why this node cannot write to the log or read it. It returns "" if it can do both.
 func (n *Node) logTrouble(ctx context.Context) string {
-	if err := n.Journal.Refuses(); err != nil {
+	if err := n.Journal.Health.Refuses(); err != nil {
 		return err.Error()
 	}
 	if s := n.fitness.Status(); !s.Writes {
@@ -125,10 +125,10 @@ func (n *Node) checks() []edge.Check {
 			return ""
 		}},
 		{Name: "space", State: func(ctx context.Context) string {
-			fills, _ := n.Journal.Fills(ctx) // the "log" check reports an unreachable log
+			fills, _ := n.Journal.Retention.Fills(ctx) // the "log" check reports an unreachable log
 			return spaceTrouble(fills, n.cfg.ClickHouse.DSN)
 		}},
-		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.DiskLow()) }},
+		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.Health.DiskLow()) }},
 		n.damageCheck(),
 		{Name: "clickhouse", State: func(context.Context) string { return n.records.Trouble() }},
 		n.jobsCheck(),

@@ -195,7 +195,7 @@ func (o *office) awaitReports(account string, count int) {
 // events returns the events on a channel.
 func (o *office) events(channel string) (all []*event.Event) {
 	o.t.Helper()
-	o.must(o.Journal.EachEvent(o.t.Context(), func(ev *event.Event) {
+	o.must(o.Journal.Eraser.EachEvent(o.t.Context(), func(ev *event.Event) {
 		if ev.Channel == channel {
 			all = append(all, ev)
 		}

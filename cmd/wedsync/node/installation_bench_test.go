@@ -169,7 +169,7 @@ func (in *installation) measureStart(what string) {
 	debug.FreeOSMemory()
 	runtime.ReadMemStats(&collected)
 	in.b.Logf("memory: %d MB, of which %d MB are live", (running.Sys-running.HeapReleased)>>20, collected.HeapAlloc>>20)
-	fills, err := in.Journal.Fills(in.b.Context())
+	fills, err := in.Journal.Retention.Fills(in.b.Context())
 	in.must(err)
 	for _, fill := range fills {
 		if fill.Ratio >= 0.01 {

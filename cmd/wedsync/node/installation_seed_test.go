@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -133,7 +134,7 @@ func (in *installation) whileStopped(weddings int, store func(log *journal.Journ
 }
 
 // markOf returns the mark of the couple or the team that a record of a contact belongs to, or "" for any other record.
-func markOf(v journal.Value) string {
+func markOf(v stream.Value) string {
 	kind, _, _ := strings.Cut(v.Key, ".")
 	for _, mark := range []string{teamMark(0), weddingMark(0)} {
 		if slices.Contains([]string{"contact", "integration", "mapping"}, kind) && bytes.Contains(v.Data, []byte(mark)) {
@@ -144,7 +145,7 @@ func markOf(v journal.Value) string {
 }
 
 // markGeneratedIDs returns a replacer that puts the owner's mark into each generated ID.
-func markGeneratedIDs(config []journal.Value) *strings.Replacer {
+func markGeneratedIDs(config []stream.Value) *strings.Replacer {
 	var pairs []string
 	for _, v := range config {
 		if id, mark := generatedID.FindString(v.Key), markOf(v); id != "" && mark != "" {
@@ -155,7 +156,7 @@ func markGeneratedIDs(config []journal.Value) *strings.Replacer {
 }
 
 // cloneContacts stores the nth couple's contact and, for the first wedding of a team, those of the suppliers.
-func cloneContacts(ctx context.Context, log *journal.Journal, config []journal.Value, marked *strings.Replacer, n int) error {
+func cloneContacts(ctx context.Context, log *journal.Journal, config []stream.Value, marked *strings.Replacer, n int) error {
 	bucket, err := log.KV(ctx, "config")
 	if err != nil {
 		return err

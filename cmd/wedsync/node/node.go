@@ -31,6 +31,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/fitness"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
@@ -86,7 +87,7 @@ type Node struct {
 	judge     *fitness.Judge
 	rotation  *cluster.Rotation
 	members   membership
-	buckets   struct{ config, secrets, seen, answers *journal.Bucket } // set by openJournal
+	buckets   struct{ config, secrets, seen, answers *buckets.Bucket } // set by openJournal
 	proxies   []netip.Prefix                                           // the networks whose X-Forwarded-For header is trusted, on every kind of request
 	tracer    *tracing.Tracer                                          // nil if tracing is off
 	keys      nodeKeys

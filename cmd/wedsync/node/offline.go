@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
 )
 
 // logCloseTimeout limits how long UseSharedLog waits for the log to close.
@@ -52,17 +53,17 @@ func stoppedNode(ctx context.Context, cfg Config) (*Node, error) {
 
 // Restore creates a node's log from a backup, before the node's first start. The from argument names the backup
 // in the audit log.
-func Restore(ctx context.Context, cfg Config, from string, backup journal.Restore) (journal.Manifest, error) {
+func Restore(ctx context.Context, cfg Config, from string, source journal.Restore) (backup.Manifest, error) {
 	n, err := stoppedNode(ctx, cfg)
 	if err != nil {
-		return journal.Manifest{}, err
+		return backup.Manifest{}, err
 	}
 	if err := n.hasMasterKey(); err != nil {
-		return journal.Manifest{}, err
+		return backup.Manifest{}, err
 	}
-	backup.Now = n.cfg.Clock.Now
-	backup.Finish = func(ctx context.Context, j *journal.Journal) error { return n.finishRestore(ctx, j, from) }
-	return journal.RestoreLog(ctx, n.logConfig(), backup)
+	source.Now = n.cfg.Clock.Now
+	source.Finish = func(ctx context.Context, j *journal.Journal) error { return n.finishRestore(ctx, j, from) }
+	return journal.RestoreLog(ctx, n.logConfig(), source)
 }
 
 // Salvage makes the damaged log of a stopped single node usable again; see [journal.Salvage].

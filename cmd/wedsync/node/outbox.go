@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/retention"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/outbox"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
@@ -58,8 +58,8 @@ func (n *Node) openOutbox(context.Context) (err error) {
 
 // hasRoomForWrites reports whether the log can store more contacts and weddings.
 func (n *Node) hasRoomForWrites(ctx context.Context) bool {
-	fills, err := n.Journal.CurrentFills(ctx) // an earlier result may predate the write that lacked room
-	return err == nil && !slices.ContainsFunc(fills, func(f journal.Fill) bool {
+	fills, err := n.Journal.Retention.CurrentFills(ctx) // an earlier result may predate the write that lacked room
+	return err == nil && !slices.ContainsFunc(fills, func(f retention.Fill) bool {
 		return f.Full && slices.Contains([]string{"config", "weddings", "wedding-index"}, f.Part)
 	})
 }
@@ -95,7 +95,7 @@ func (n *Node) hasMessages(ctx context.Context, supplier string) (bool, error) {
 
 // awaitsReview reports whether a delivery to any of some integrations waits for the review of one of a supplier's weddings.
 func (n *Node) awaitsReview(ctx context.Context, supplier facts.Owner, integrations []string) (bool, error) {
-	queue := n.Journal.ReviewQueue()
+	queue := n.Journal.Work.ReviewQueue()
 	counts, err := queue.Counts(ctx)
 	if len(counts) == 0 {
 		return false, err
@@ -107,7 +107,7 @@ func (n *Node) awaitsReview(ctx context.Context, supplier facts.Owner, integrati
 		if err != nil {
 			return false, err
 		}
-		if slices.ContainsFunc(waiting, func(p journal.Parked) bool { return slices.Contains(integrations, p.Delivery.Integration) }) {
+		if slices.ContainsFunc(waiting, func(p event.QueueEntry) bool { return slices.Contains(integrations, p.Delivery.Integration) }) {
 			return true, nil
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/access/audit"
@@ -103,7 +104,7 @@ func (n *Node) openJournal(ctx context.Context) (err error) {
 		return err
 	}
 	b := &n.buckets
-	for name, bucket := range map[string]**journal.Bucket{"config": &b.config, "secrets": &b.secrets, "seen": &b.seen, "answers": &b.answers} {
+	for name, bucket := range map[string]**buckets.Bucket{"config": &b.config, "secrets": &b.secrets, "seen": &b.seen, "answers": &b.answers} {
 		if *bucket, err = n.Journal.KV(ctx, name); err != nil {
 			return err
 		}
@@ -113,7 +114,7 @@ func (n *Node) openJournal(ctx context.Context) (err error) {
 	}
 	n.gossip.SetHolding() // nodes that start empty wait for the nodes that have log data
 	n.leaveFailedCores()
-	return n.peers.UseLog(n.Journal)
+	return n.peers.UseLog(n.Journal.Bus)
 }
 
 func (n *Node) openRegistry(ctx context.Context) (err error) {
@@ -150,7 +151,7 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 	n.onClose(func(ctx context.Context) { n.warn("audit", n.audit.Close(ctx)) })
 	n.webhooks, err = webhook.New(webhook.Config{
 		Directory: webhook.Registry{From: n.Registry}, Publisher: n.Ingest, Seen: n.buckets.seen.Patient(), Inboxes: registry.Inboxes{Bucket: n.buckets.seen}, Auditor: n.audit,
-		Signals: n.System, Peers: n.Journal, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(n.proxies),
+		Signals: n.System, Peers: n.Journal.Bus, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(n.proxies),
 		Now: n.cfg.Clock.Now, Decode: n.System.DecodeWebhook,
 	})
 	return n.opened(err, func(context.Context) { n.webhooks.Close() })

@@ -30,7 +30,7 @@ func (n *Node) answerTroubles() {
 // damageCheck reports damage without its details, because /readyz is public.
 func (n *Node) damageCheck() edge.Check {
 	return edge.Check{Name: incidents.DamageComponent, State: func(context.Context) string {
-		if n.Journal.DamageTrouble() == "" {
+		if n.Journal.Integrity.DamageTrouble() == "" {
 			return ""
 		}
 		return "the node has found damage in the log; see its incident"
@@ -45,7 +45,7 @@ func (n *Node) ownTroubles(ctx context.Context) map[string]string {
 			all[name] = c.Detail
 		}
 	}
-	if detail := n.Journal.DamageTrouble(); detail != "" {
+	if detail := n.Journal.Integrity.DamageTrouble(); detail != "" {
 		all[incidents.DamageComponent] = detail
 	}
 	return all

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 // awaitCores blocks a core node that has no log data until enough other core nodes are visible. Otherwise a
@@ -72,7 +72,7 @@ func (n *Node) replicaTrouble(ctx context.Context) string {
 }
 
 // laggingReplicas describes the replicas of the event log if any is not current, or if fewer than least are.
-func laggingReplicas(peers []journal.CoreNode, least int) (trouble []string) {
+func laggingReplicas(peers []nodehealth.CoreNode, least int) (trouble []string) {
 	copies, whole := 0, 0
 	for _, p := range peers {
 		if p.Copy {

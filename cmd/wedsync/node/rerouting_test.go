@@ -56,7 +56,7 @@ func (a agency) awaitRouting() {
 	_, last, err := log.Bounds(t.Context())
 	a.must(err)
 	testkit.Eventually(t, fmt.Sprint("the routing of event ", last), func() (uint64, bool) {
-		routed, err := log.RoutedUpTo(t.Context())
+		routed, err := log.Routing.RoutedUpTo(t.Context())
 		return routed, err == nil && routed >= last
 	})
 }

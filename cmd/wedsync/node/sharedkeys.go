@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // sharedKeys maps key file names to the keys that all nodes of a cluster must share. The first node stores them
@@ -56,7 +57,7 @@ func (n *Node) shareKeys(ctx context.Context) error {
 }
 
 // readShared returns the cluster's keys, and re-encrypts them if the cluster key has changed.
-func (n *Node) readShared(ctx context.Context, bucket *journal.Bucket) (sharedKeys, error) {
+func (n *Node) readShared(ctx context.Context, bucket *buckets.Bucket) (sharedKeys, error) {
 	v, err := bucket.Get(ctx, sharedKey)
 	if err != nil {
 		return nil, err
@@ -78,7 +79,7 @@ func (n *Node) readShared(ctx context.Context, bucket *journal.Bucket) (sharedKe
 	return keys, err
 }
 
-func (n *Node) writeShared(ctx context.Context, bucket *journal.Bucket, keys sharedKeys, revision uint64) error {
+func (n *Node) writeShared(ctx context.Context, bucket *buckets.Bucket, keys sharedKeys, revision uint64) error {
 	plain, err := json.Marshal(keys)
 	if err != nil {
 		return err

@@ -5,14 +5,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 )
 
 const (
 	// maxPending bounds a queue. Further items, as in a reconnect storm, are dropped.
 	maxPending = 100_000
 	// messageBytes is the target size of one message. It leaves ample room for the item that exceeds it.
-	messageBytes = journal.MaxTold / 2
+	messageBytes = bus.MaxTold / 2
 )
 
 // Queue passes its items to Send, Delay after the first has been added. It is safe for concurrent use.

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/edge/internal/batch"
 )
 
@@ -37,7 +37,7 @@ func TestQueueSendsAfterDelayAndOnClose(t *testing.T) {
 
 func TestSplitKeepsEveryItemInOrder(t *testing.T) {
 	t.Parallel()
-	got := batch.Split([]int{1, 2, 3, 4, 5}, func(int) int { return journal.MaxTold / 4 })
+	got := batch.Split([]int{1, 2, 3, 4, 5}, func(int) int { return bus.MaxTold / 4 })
 	if want := [][]int{{1, 2}, {3, 4}, {5}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("split into %v, want %v", got, want)
 	}

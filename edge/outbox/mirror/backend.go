@@ -19,7 +19,8 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -37,9 +38,9 @@ type Env struct {
 
 // Outbox gives access to the product's tables, and to what was last read from them. It is zero on a node without an outbox.
 type Outbox struct {
-	Baselines *journal.Bucket
+	Baselines *buckets.Bucket
 	Approvals Approvals
-	Gaps      func(context.Context) ([]journal.Gap, error)
+	Gaps      func(context.Context) ([]layout.Gap, error)
 	// AwaitMessages waits a few seconds at most for a supplier's pending messages to be sent.
 	AwaitMessages func(ctx context.Context, supplier string)
 	// Inspect calls f with the subjects that have rows, and with a function that returns [Reading.Tables] for a subject.

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/internal/resource"
 )
 
@@ -112,7 +113,7 @@ func (o Outbox) loadBaseline(ctx context.Context, subject string) (b baseline, _
 	}
 	b = decodeBaseline(stored.Data)
 	gaps, err := o.Gaps(ctx)
-	if slices.ContainsFunc(gaps, func(gap journal.Gap) bool { return b.At.After(gap.From) && b.At.Before(gap.To) }) {
+	if slices.ContainsFunc(gaps, func(gap layout.Gap) bool { return b.At.After(gap.From) && b.At.Before(gap.To) }) {
 		b.doubt()
 	}
 	return b, err

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -12,11 +12,11 @@ import (
 var errNoRoom = errors.New("it takes effect once wedsync has room for it")
 
 // shortage records that a part of the log was full during one call of [Apply].
-type shortage struct{ full *journal.FullError }
+type shortage struct{ full *layout.FullError }
 
 // note reports whether err means that one write lacks room. Almost every write needs room for events, so none passes another for that reason.
 func (s *shortage) note(err error) bool {
-	full, ok := errors.AsType[*journal.FullError](err)
+	full, ok := errors.AsType[*layout.FullError](err)
 	if !ok || full.Part == "events" {
 		return false
 	}

@@ -16,11 +16,11 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -266,30 +266,20 @@ func (ca *Catalog) resize(ctx context.Context, s jetstream.Stream) (jetstream.St
 	return s, nil
 }
 
-// StreamStatus is the state of one stream. Names that start with "KV_" are buckets.
-type StreamStatus struct {
-	Name     string `json:"name"`
-	Messages uint64 `json:"messages"`
-	Bytes    uint64 `json:"bytes"`
-	MaxBytes uint64 `json:"maxBytes"`
-	FirstSeq uint64 `json:"firstSeq"`
-	LastSeq  uint64 `json:"lastSeq"`
-}
-
 // Statuses returns the state of each of the log's own streams, sorted by name.
-func (ca *Catalog) Statuses(ctx context.Context) ([]StreamStatus, error) {
-	var all []StreamStatus
+func (ca *Catalog) Statuses(ctx context.Context) ([]layout.StreamStatus, error) {
+	var all []layout.StreamStatus
 	streams := ca.Conns.JS.ListStreams(ctx)
 	for info := range streams.Info() {
 		c, s := &info.Config, &info.State
 		if bucket, isBucket := strings.CutPrefix(c.Name, "KV_"); ca.Streams[c.Name] != nil || isBucket && ca.Buckets.Get(bucket) != nil {
-			all = append(all, StreamStatus{Name: c.Name, Messages: s.Msgs, Bytes: s.Bytes, MaxBytes: uint64(max(c.MaxBytes, 0)), FirstSeq: s.FirstSeq, LastSeq: s.LastSeq})
+			all = append(all, layout.StreamStatus{Name: c.Name, Messages: s.Msgs, Bytes: s.Bytes, MaxBytes: uint64(max(c.MaxBytes, 0)), FirstSeq: s.FirstSeq, LastSeq: s.LastSeq})
 		}
 	}
 	if err := streams.Err(); err != nil {
 		return nil, ca.Conns.Fail("reading the log's status", err)
 	}
-	slices.SortFunc(all, func(a, b StreamStatus) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(all, func(a, b layout.StreamStatus) int { return strings.Compare(a.Name, b.Name) })
 	// Every replica of a stream without a leader lists it.
-	return slices.CompactFunc(all, func(a, b StreamStatus) bool { return a.Name == b.Name }), nil
+	return slices.CompactFunc(all, func(a, b layout.StreamStatus) bool { return a.Name == b.Name }), nil
 }

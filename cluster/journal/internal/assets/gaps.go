@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 

@@ -15,16 +15,16 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
+	"github.com/wedsync/wedsync/cluster/journal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/journal/internal/health"
-	"github.com/wedsync/wedsync/cluster/journal/internal/integrity"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 // Backend is one way to run a log. A node calls Connect, Join, OpenAssets and Run in this order, and may call Close after any of
@@ -47,7 +47,7 @@ type Backend interface {
 	// damaged messages out of a snapshot without an error.
 	ReadVerified(ctx context.Context, name string, read func() error) error
 	// Replicas returns the servers that store the events, sorted by name, or nil if there is only one.
-	Replicas(ctx context.Context) ([]CoreNode, error)
+	Replicas(ctx context.Context) ([]nodehealth.CoreNode, error)
 	// Rank says how close this node is to the leader of the events.
 	Rank() live.Rank
 }
@@ -63,7 +63,7 @@ type Settings struct {
 	Dir      *datadir.Dir // nil without an embedded server
 	Budget   layout.Budget
 	Catalog  *assets.Catalog
-	Watchdog *health.Watchdog
+	Watchdog *nodehealth.Watchdog
 	Checker  *integrity.Checker
 	Logger   zerolog.Logger
 	Step     func(what string) // reports what the node is waiting for
@@ -98,19 +98,6 @@ func (b *base) Close() {
 	if b.conns != nil {
 		b.conns.Close()
 	}
-}
-
-// CoreNode describes the replication state of one core node.
-type CoreNode struct {
-	Name    string        `json:"name"`
-	Copy    bool          `json:"copy"`    // has a replica of the event log; with more core nodes than replicas, some do not
-	Leader  bool          `json:"leader"`  // leads the event log
-	Online  bool          `json:"online"`  // was heard from recently
-	Current bool          `json:"current"` // its replica has all committed entries
-	Lag     uint64        `json:"lag"`     // entries that it has yet to replicate
-	Active  time.Duration `json:"active"`  // time since it was last heard from
-	// Partial means that it stores some streams, but not the event log.
-	Partial bool `json:"partial,omitempty"`
 }
 
 // checkClaim fails unless a restore has created the marker of a shared log. The node that creates the marker creates the log, so

@@ -11,16 +11,16 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
+	"github.com/wedsync/wedsync/cluster/journal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
-	"github.com/wedsync/wedsync/cluster/journal/internal/health"
-	"github.com/wedsync/wedsync/cluster/journal/internal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/lastseq"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/lease"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -37,7 +37,7 @@ type ClusterConfig struct {
 // Cores has the methods of a Cluster that are not in Backend.
 type Cores interface {
 	// Vitals returns this node's vitals, which are zero on an edge node.
-	Vitals() health.Vitals
+	Vitals() nodehealth.Vitals
 	// ReplicaTrouble says how the streams' replicas differ from the wanted number.
 	ReplicaTrouble() string
 	// Remove permanently removes a core node.
@@ -148,20 +148,20 @@ func (b *Cluster) ReadVerified(ctx context.Context, name string, read func() err
 }
 
 // Replicas implements Backend.
-func (b *Cluster) Replicas(ctx context.Context) ([]CoreNode, error) {
+func (b *Cluster) Replicas(ctx context.Context) ([]nodehealth.CoreNode, error) {
 	if b.Watchdog.CutOff(b.Node) {
-		return nil, health.ErrSteppedAside
+		return nil, nodehealth.ErrSteppedAside
 	}
 	list, err := b.admin.List(ctx)
-	var nodes []CoreNode
+	var nodes []nodehealth.CoreNode
 	for _, n := range list {
-		nodes = append(nodes, CoreNode(n))
+		nodes = append(nodes, nodehealth.CoreNode(n))
 	}
 	return nodes, err
 }
 
 // Vitals implements Cores.
-func (b *Cluster) Vitals() (v health.Vitals) {
+func (b *Cluster) Vitals() (v nodehealth.Vitals) {
 	if b.srv == nil {
 		return v
 	}

@@ -10,12 +10,12 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
+	"github.com/wedsync/wedsync/cluster/journal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/journal/internal/integrity"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
 
 // heardWithin is how recently a leader must have heard from a healthy replica. It sends a heartbeat every second.

@@ -11,17 +11,17 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
+	"github.com/wedsync/wedsync/cluster/journal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/journal/internal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/lastseq"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 

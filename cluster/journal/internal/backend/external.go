@@ -13,13 +13,14 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natscheck"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -79,7 +80,7 @@ func (b *External) Restore(ctx context.Context, fill func() error) error {
 func (b *External) ReadVerified(_ context.Context, _ string, read func() error) error { return read() }
 
 // Replicas implements Backend.
-func (b *External) Replicas(ctx context.Context) ([]CoreNode, error) {
+func (b *External) Replicas(ctx context.Context) ([]nodehealth.CoreNode, error) {
 	return b.replicasOf(ctx, layout.Events)
 }
 
@@ -100,7 +101,7 @@ func (b *External) persist(ctx context.Context, step func() error) error {
 const replicaSilence = 10 * time.Second
 
 // replicasOf returns the replicas of a stream in an external log, as its leader sees them.
-func (b *External) replicasOf(ctx context.Context, name string) (all []CoreNode, err error) {
+func (b *External) replicasOf(ctx context.Context, name string) (all []nodehealth.CoreNode, err error) {
 	const doing = "listing the log's replicas"
 	s, err := b.conns.JS.Stream(ctx, name)
 	if err != nil {
@@ -113,12 +114,12 @@ func (b *External) replicasOf(ctx context.Context, name string) (all []CoreNode,
 	if c.Leader == "" {
 		return nil, fmt.Errorf("%s: %w: stream %s has no leader", doing, stream.ErrUnavailable, name)
 	}
-	all = append(all, CoreNode{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
+	all = append(all, nodehealth.CoreNode{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
 	for _, r := range c.Replicas {
 		online := !r.Offline && r.Active > 0 && r.Active < replicaSilence // 0 means never heard from
-		all = append(all, CoreNode{Name: r.Name, Copy: true, Online: online, Current: r.Current, Lag: r.Lag, Active: r.Active})
+		all = append(all, nodehealth.CoreNode{Name: r.Name, Copy: true, Online: online, Current: r.Current, Lag: r.Lag, Active: r.Active})
 	}
-	slices.SortFunc(all, func(a, b CoreNode) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(all, func(a, b nodehealth.CoreNode) int { return cmp.Compare(a.Name, b.Name) })
 	return all, nil
 }
 
@@ -126,14 +127,14 @@ func (b *External) replicasOf(ctx context.Context, name string) (all []CoreNode,
 // system account can see what a replica has stored, so one that is current may still be copying a snapshot.
 func (b *External) LaggingReplica(ctx context.Context) (lagging string, err error) {
 	for _, name := range layout.AllStreams() {
-		var replicas []CoreNode
+		var replicas []nodehealth.CoreNode
 		if err := stream.Bounded(ctx, natsconn.UseTimeout, func(ctx context.Context) (err error) {
 			replicas, err = b.replicasOf(ctx, name)
 			return err
 		}); err != nil {
 			return "", err
 		}
-		if i := slices.IndexFunc(replicas, func(r CoreNode) bool { return !r.Current }); i >= 0 {
+		if i := slices.IndexFunc(replicas, func(r nodehealth.CoreNode) bool { return !r.Current }); i >= 0 {
 			return fmt.Sprintf("the replica of %s on %s is not current", name, replicas[i].Name), nil
 		}
 	}

@@ -12,17 +12,17 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
-	"github.com/wedsync/wedsync/cluster/journal/internal/held"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
-	"github.com/wedsync/wedsync/cluster/journal/internal/messaging"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natscheck"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -211,7 +211,7 @@ func (e unsuitableError) Unwrap() []error {
 // subjects returns the subjects that the nodes publish and subscribe to.
 func (b *External) subjects() (publish, subscribe []string) {
 	between := []string{
-		"_INBOX.>", messaging.PostPrefix + ">", messaging.TopicPrefix + ">", weddingstore.ChangedPrefix + "*", held.NoticePrefix + ">",
+		"_INBOX.>", bus.PostPrefix + ">", bus.TopicPrefix + ">", weddingstore.ChangedPrefix + "*", scheduled.NoticePrefix + ">",
 		evsubject.LivePrefix + ">", live.ControlPrefix + ">",
 	}
 	publish = append([]string{"$JS.FC.>", "$JS.SNAPSHOT.>", "$JS.API.DIRECT.GET.>", "$JS.API.CONSUMER.CREATE.>", layout.KeysOf(layout.BucketMarker)}, between...)
@@ -224,5 +224,5 @@ func (b *External) subjects() (publish, subscribe []string) {
 	for _, c := range b.Plan.Buckets() {
 		publish = append(publish, layout.KeysOf(c.Bucket))
 	}
-	return publish, append(between, messaging.ReturnPrefix+">", natsconn.StreamElected+"*")
+	return publish, append(between, bus.ReturnPrefix+">", natsconn.StreamElected+"*")
 }

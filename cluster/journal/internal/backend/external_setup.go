@@ -11,9 +11,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 

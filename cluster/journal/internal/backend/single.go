@@ -10,17 +10,18 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
+	"github.com/wedsync/wedsync/cluster/journal/integrity"
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
 	"github.com/wedsync/wedsync/cluster/journal/internal/durability"
-	"github.com/wedsync/wedsync/cluster/journal/internal/integrity"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/internal/revisions"
 	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 // Single runs the log of a single node, on an embedded server without ports.
@@ -65,7 +66,7 @@ func (b *Single) ReadVerified(ctx context.Context, name string, read func() erro
 }
 
 // Replicas implements Backend.
-func (b *Single) Replicas(context.Context) ([]CoreNode, error) { return nil, nil }
+func (b *Single) Replicas(context.Context) ([]nodehealth.CoreNode, error) { return nil, nil }
 
 // Run implements Backend. It starts to sync the files.
 func (b *Single) Run(_ context.Context, observer Observer) error {

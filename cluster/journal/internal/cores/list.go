@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// Node is the replication state of one core node; see journal.CoreNode. Edge nodes receive it as JSON.
+// Node is the replication state of one core node; see nodehealth.CoreNode. Edge nodes receive it as JSON.
 type Node struct {
 	Name    string        `json:"name"`
 	Copy    bool          `json:"copy"`

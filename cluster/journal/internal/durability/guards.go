@@ -7,8 +7,8 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/revisions"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 

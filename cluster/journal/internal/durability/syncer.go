@@ -18,8 +18,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/internal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 

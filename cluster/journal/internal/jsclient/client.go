@@ -68,7 +68,7 @@ func (c *Client) Replicated() bool {
 
 // Info returns the state of a stream, with the requested subjects.
 //
-// A list of subjects must come from the current leader, because the order of held deliveries depends on it. The Main
+// A list of subjects must come from the current leader, because the order of scheduled deliveries depends on it. The Main
 // stream is the exception, so that histories stay readable without a quorum.
 func (c *Client) Info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (info *jetstream.StreamInfo, err error) {
 	err = c.Retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) (err error) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 

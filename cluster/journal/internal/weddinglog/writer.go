@@ -10,10 +10,10 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/journal/internal/durability"
-	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 

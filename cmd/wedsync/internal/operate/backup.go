@@ -21,6 +21,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/file"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -74,7 +75,7 @@ func (c logBackupCmd) Run(ctx context.Context, p cli.Printer, w cli.World) error
 }
 
 // fetch downloads the log from a running node.
-func (c logBackupCmd) fetch(ctx context.Context, folder *backupFolder, onProgress func(journal.Progress)) error {
+func (c logBackupCmd) fetch(ctx context.Context, folder *backupFolder, onProgress func(backup.Progress)) error {
 	node, err := c.Client()
 	if err != nil {
 		return err
@@ -132,7 +133,7 @@ func (f *backupFolder) create(name string) (io.Writer, error) {
 	if err := f.close(); err != nil {
 		return nil, err
 	}
-	if name == journal.ManifestFile {
+	if name == backup.ManifestFile {
 		return &f.manifest, nil
 	}
 	var err error
@@ -152,19 +153,19 @@ func (f *backupFolder) close() error {
 }
 
 // receive stores one file sent by the node.
-func (f *backupFolder) receive(name string, from io.Reader, onProgress func(journal.Progress)) error {
+func (f *backupFolder) receive(name string, from io.Reader, onProgress func(backup.Progress)) error {
 	if name == "problem.json" {
 		p := &cli.ProblemError{}
 		return cmp.Or[error](json.NewDecoder(from).Decode(p), p)
 	}
-	if name != journal.ManifestFile && (!strings.HasSuffix(name, ".snapshot") || filepath.Base(name) != name) {
+	if name != backup.ManifestFile && (!strings.HasSuffix(name, ".snapshot") || filepath.Base(name) != name) {
 		return fmt.Errorf("the node sent the file %.80q, which is not part of a backup", name)
 	}
 	w, err := f.create(name)
 	if err != nil {
 		return err
 	}
-	t := journal.NewTally(name, onProgress)
+	t := backup.NewTally(name, onProgress)
 	if _, err := io.Copy(io.MultiWriter(w, t), from); err != nil {
 		return fmt.Errorf("%s is incomplete: %w", name, err) // the download was cut off, or the disk is full
 	}
@@ -187,15 +188,15 @@ func (f *backupFolder) report(p cli.Printer, err error) error {
 }
 
 // finish verifies the checksums and completes the backup by writing the manifest.
-func (f *backupFolder) finish(err error) (journal.Manifest, error) {
+func (f *backupFolder) finish(err error) (backup.Manifest, error) {
 	if err = errors.Join(err, f.close()); err != nil {
-		return journal.Manifest{}, err
+		return backup.Manifest{}, err
 	}
 	text := f.manifest.String()
 	if text == "" {
-		return journal.Manifest{}, errors.New("backup is incomplete: it has no manifest; run the backup again")
+		return backup.Manifest{}, errors.New("backup is incomplete: it has no manifest; run the backup again")
 	}
-	m, err := journal.ParseManifest([]byte(text))
+	m, err := backup.ParseManifest([]byte(text))
 	if err != nil {
 		return m, err
 	}
@@ -205,13 +206,13 @@ func (f *backupFolder) finish(err error) (journal.Manifest, error) {
 			return m, fmt.Errorf("%s is missing or has the wrong checksum; run the backup again", s.File())
 		}
 	}
-	return m, file.Replace(filepath.Join(f.path, journal.ManifestFile), []byte(text))
+	return m, file.Replace(filepath.Join(f.path, backup.ManifestFile), []byte(text))
 }
 
 // progress returns a callback that prints the progress of each file periodically and when the file is complete.
-func progress(to io.Writer, quiet bool, done string) func(journal.Progress) {
+func progress(to io.Writer, quiet bool, done string) func(backup.Progress) {
 	last := time.Now()
-	return func(p journal.Progress) {
+	return func(p backup.Progress) {
 		switch {
 		case quiet:
 		case p.Done:

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -55,7 +55,7 @@ lists places that it cannot reach, such as backups, and how long the data stays 
 
 // dataCounts counts the stored items about a couple or a person.
 type dataCounts struct {
-	journal.Erased
+	eraser.Erased
 	Weddings, Contacts, Calendars, Portal, Rows int
 }
 

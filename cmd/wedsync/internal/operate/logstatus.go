@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 )
 
@@ -33,7 +34,7 @@ func (logStatusCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) er
 		p.Say("Routed events are removed early to make room. To keep them longer, raise log.maxStore or log.eventBytes.")
 	}
 	p.Say("")
-	return cli.List(p, status.Log.Streams, []string{"stream", "entries", "used", "limit"}, func(s journal.StreamStatus) []string {
+	return cli.List(p, status.Log.Streams, []string{"stream", "entries", "used", "limit"}, func(s layout.StreamStatus) []string {
 		return []string{s.Name, cli.Count(s.Messages), megabytes(s.Bytes), megabytes(s.MaxBytes)}
 	})
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/backup"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
@@ -47,7 +49,7 @@ func (c logRestoreCmd) Run(ctx context.Context, cfg node.Config, p cli.Printer, 
 	err := dataFolder(cfg.Data).Write(func() (err error) {
 		r.Manifest, err = node.Restore(ctx, cfg, c.From, journal.Restore{
 			Open:      func(file string) (io.ReadCloser, error) { return os.Open(filepath.Join(c.From, file)) }, // #nosec G304 -- the operator chooses the folder
-			UsedSince: c.UsedSince, NothingMissing: c.NothingMissing, Missing: func(gap journal.Gap) { r.Missing = &gap },
+			UsedSince: c.UsedSince, NothingMissing: c.NothingMissing, Missing: func(gap layout.Gap) { r.Missing = &gap },
 			Told: progress(w.Stderr, p.JSON, "restored"),
 		})
 		return err
@@ -60,8 +62,8 @@ func (c logRestoreCmd) Run(ctx context.Context, cfg node.Config, p cli.Printer, 
 
 // restoreResult is the output of "log restore".
 type restoreResult struct {
-	journal.Manifest
-	Missing *journal.Gap `json:"missing,omitempty"`
+	backup.Manifest
+	Missing *layout.Gap `json:"missing,omitempty"`
 }
 
 // describe says what is missing after a restore, and what to do next.

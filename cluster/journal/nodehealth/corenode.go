@@ -1,0 +1,16 @@
+package nodehealth
+
+import "time"
+
+// CoreNode describes the replication state of one core node.
+type CoreNode struct {
+	Name    string        `json:"name"`
+	Copy    bool          `json:"copy"`    // has a replica of the event log; with more core nodes than replicas, some do not
+	Leader  bool          `json:"leader"`  // leads the event log
+	Online  bool          `json:"online"`  // was heard from recently
+	Current bool          `json:"current"` // its replica has all committed entries
+	Lag     uint64        `json:"lag"`     // entries that it has yet to replicate
+	Active  time.Duration `json:"active"`  // time since it was last heard from
+	// Partial means that it stores some streams, but not the event log.
+	Partial bool `json:"partial,omitempty"`
+}
