@@ -12,7 +12,6 @@ import (
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/recording"
-	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/journal/retention"
@@ -44,9 +43,10 @@ const notifiedFile = "told.json"
 // openAlerts creates the alerting for error budgets and for node and log incidents. addParts starts it.
 func (n *Node) openAlerts(_ context.Context) (err error) {
 	n.expectLeaders()
+	ledger := alertLedger{n.buckets.config, incidentsKey}
 	n.incidents = incidents.New(incidents.Config{
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
-		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan,
+		Troubles: n.troubles, Filling: n.logHealth().filling, Backlog: n.Journal.Weddings().Backlog, Began: ledger.incidentsBegan,
 		FindWeddings: n.System.Weddings().Find, Delays: n.System.Delays, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
 		Node: n.cfg.Node.Name, Writes: func() bool { return n.fitness.Status().ClusterWrites }, Unreviewed: n.System.Unreviewed,
 		Setup: n.Registry, Ignored: n.ignoredEvents,
@@ -63,7 +63,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 	}
 	n.watch, err = alerts.NewWatch(alerts.WatchConfig{
 		Find:   n.incidents.System,
-		Ledger: alertLedger{n.buckets.config, incidentsKey}, Publisher: alertPublisher{n}, Direct: n.notifyDirectly, First: n.isFirst,
+		Ledger: ledger, Publisher: alertPublisher{n}, Direct: n.notifyDirectly, First: n.election().isFirst,
 		Memory: fileMemory(filepath.Join(n.cfg.Data, notifiedFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
 		AdminURL: n.adminURL, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
@@ -88,18 +88,6 @@ func (n *Node) notifyDirectly(ctx context.Context, a alerts.Notice, notified map
 	return n.System.TellNow(ctx, event.Event{
 		ID: a.ID, Channel: a.Channel, Type: a.Type, OccurredAt: a.At, Payload: a.Payload, Source: event.SystemSource,
 	}, notified)
-}
-
-// isFirst reports whether this node comes first by name among the nodes that are up and fit, preferring core nodes.
-func (n *Node) isFirst() bool {
-	first := cluster.Member{Name: n.cfg.Node.Name}
-	for _, m := range n.members.View().Members() { // by name
-		preferred := first.State != cluster.Up || m.Roles.Has(cluster.Core) && !first.Roles.Has(cluster.Core)
-		if m.State == cluster.Up && !m.Failed && preferred {
-			first = m
-		}
-	}
-	return first.Name == n.cfg.Node.Name
 }
 
 // fileMemory stores alert state in a file, which exists only while there is state.
@@ -153,8 +141,8 @@ func (l alertLedger) Save(ctx context.Context, data []byte, revision uint64) (ui
 }
 
 // incidentsBegan returns the recorded start time of each node and log incident.
-func (n *Node) incidentsBegan(ctx context.Context) (map[string]time.Time, error) {
-	data, _, err := alertLedger{n.buckets.config, incidentsKey}.Load(ctx)
+func (l alertLedger) incidentsBegan(ctx context.Context) (map[string]time.Time, error) {
+	data, _, err := l.Load(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"syscall"
 
+	"github.com/rs/zerolog"
+
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
@@ -12,14 +14,13 @@ import (
 const filesPerSlot = 4
 
 // callSlots returns the limit on calls in flight, and logs it.
-func (n *Node) callSlots() (int, error) {
+func callSlots(c DeliveryConfig, log zerolog.Logger) (int, error) {
 	var files syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files); err != nil {
 		return 0, fmt.Errorf("read the limit on open files: %w", err)
 	}
-	wanted := cmp.Or(n.cfg.Delivery.MaxConcurrentWebhooks, delivery.NodeCalls)
+	wanted := cmp.Or(c.MaxConcurrentWebhooks, delivery.NodeCalls)
 	slots := int(min(uint64(wanted), files.Cur/filesPerSlot))
-	log := n.part("actors")
 	message := "limit on concurrent calls"
 	if slots < wanted {
 		message = fmt.Sprintf("the limit on open files restricts concurrent calls; %d calls need ulimit -n %d", wanted, wanted*filesPerSlot)

@@ -85,7 +85,7 @@ func (n *Node) openPeers() (err error) {
 func (n *Node) reseal(ctx context.Context) error {
 	bucket, err := n.Journal.KV(ctx, sharedBucket)
 	if err == nil {
-		_, err = n.readShared(ctx, bucket)
+		_, err = keyStore{bucket, n.ring}.read(ctx)
 	}
 	return err
 }
@@ -151,13 +151,13 @@ func openKeyring(cfg Config) (*cluster.Keyring, error) {
 }
 
 // logCluster returns the settings with which this node joins the replicated log.
-func (n *Node) logCluster() *journal.Cluster {
-	c := n.cfg.Cluster
+func logCluster(cfg Config, ring *cluster.Keyring) *journal.Cluster {
+	c := cfg.Cluster
 	at := func(addr string, ports int) string {
 		next, _ := portAfter(addr, ports) // was validated
 		return next
 	}
-	log := &journal.Cluster{TLS: n.ring.TLS(n.cfg.Node.Name), Await: n.cfg.Log.AwaitRestore}
+	log := &journal.Cluster{TLS: ring.TLS(cfg.Node.Name), Await: cfg.Log.AwaitRestore}
 	for _, seed := range c.Join {
 		log.Servers = append(log.Servers, at(seed, 2))
 	}

@@ -85,36 +85,3 @@ func (n *Node) fitnessCheck() edge.Check {
 		return string(n.fitness.Status().Verdict.Fault.Cause)
 	}}
 }
-
-// lead is like Leases.Lead, but competes for the lease only while this node is fit.
-func (n *Node) lead(ctx context.Context, name string, run func(context.Context) error) error {
-	for ctx.Err() == nil {
-		fit := n.isFit()
-		term, end := context.WithCancel(ctx)
-		check := func() {
-			if n.isFit() != fit {
-				end()
-			}
-		}
-		stop := n.members.Subscribe(check)
-		check()
-		var err error
-		if fit {
-			err = n.Journal.Leases().Lead(term, name, run)
-		} else {
-			<-term.Done()
-		}
-		finished := term.Err() == nil
-		stop()
-		end()
-		if finished {
-			return err
-		}
-	}
-	return ctx.Err()
-}
-
-func (n *Node) isFit() bool {
-	self, _ := n.members.View().Member(n.cfg.Node.Name)
-	return !self.Failed
-}

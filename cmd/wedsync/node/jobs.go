@@ -27,7 +27,7 @@ func (n *Node) addJob(name string, run job.Func) {
 func (n *Node) addLeaderJob(name string, run job.Func) {
 	supervised := func(ctx context.Context) error { return n.jobs.Run(ctx, name, run) }
 	n.addTask(func(ctx context.Context) error {
-		if err := n.lead(ctx, name, supervised); err != nil && ctx.Err() == nil {
+		if err := n.election().lead(ctx, name, supervised); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		<-ctx.Done()
@@ -37,9 +37,9 @@ func (n *Node) addLeaderJob(name string, run job.Func) {
 
 // jobsCheck returns the health check from which all nodes derive the incident. It leaves out the text of the panics,
 // because /readyz is public.
-func (n *Node) jobsCheck() edge.Check {
+func jobsCheck(jobs *job.Supervisor) edge.Check {
 	return edge.Check{Name: incidents.JobsComponent, State: func(context.Context) string {
-		if names := n.jobs.Failing(); len(names) > 0 {
+		if names := jobs.Failing(); len(names) > 0 {
 			return "repeated panics in " + strings.Join(names, ", ")
 		}
 		return ""

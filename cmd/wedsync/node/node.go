@@ -15,7 +15,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/oklog/run"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
@@ -76,7 +75,6 @@ type Node struct {
 	Metrics  *prometheus.Registry // served at /metrics
 
 	cfg   Config
-	log   zerolog.Logger
 	level *level
 	jobs  *job.Supervisor
 
@@ -111,13 +109,11 @@ type Node struct {
 	server    *edge.Server
 	addr      net.Addr // the address that the server listens on
 
-	group    run.Group
-	closers  []func(context.Context) // one for each open component, in opening order
-	stop     chan struct{}           // closed by Close
+	lifecycle
+	stop     chan struct{} // closed by Close
 	stopOnce sync.Once
 	killed   atomic.Bool
 	restart  atomic.Pointer[restart] // set before the node ends with ErrRestart
-	deadline func() context.Context  // the shutdown deadline, which starts on the first call
 	done     chan struct{}           // closed when the node has stopped
 	err      error                   // why the node stopped; set before done is closed
 }
@@ -156,7 +152,7 @@ func newNode(cfg Config) *Node {
 	least := &level{}
 	least.set(cfg.Logging.Level)
 	return &Node{
-		cfg: cfg.withExternalRoles(), log: cfg.Logger.Hook(least).Sample(least), level: least,
+		cfg: cfg.withExternalRoles(), lifecycle: lifecycle{log: cfg.Logger.Hook(least).Sample(least)}, level: least,
 		Metrics: prometheus.NewRegistry(), stop: make(chan struct{}), done: make(chan struct{}),
 	}
 }
@@ -248,58 +244,7 @@ func (n *Node) addParts() {
 	}
 }
 
-// addShutdown adds a component that runs in the background until shutdown is called.
-func (n *Node) addShutdown(name string, shutdown func(context.Context) error) {
-	ended := make(chan struct{})
-	n.group.Add(func() error { <-ended; return nil }, func(error) {
-		if err := shutdown(n.deadline()); err != nil {
-			n.log.Warn().Err(err).Str("part", name).Msg("component did not stop in time")
-		}
-		close(ended)
-	})
-}
-
-// addTask adds a task that runs until its context is cancelled.
-func (n *Node) addTask(run func(context.Context) error) {
-	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan struct{})
-	n.group.Add(func() error {
-		defer close(ended)
-		return run(ctx)
-	}, func(error) { stop(); <-ended })
-}
-
-// CloseTimeout is how long each component gets to close in the last phase of a shutdown, after Config.Shutdown.
-const CloseTimeout = 10 * time.Second
-
-// closeParts closes the open components in reverse order.
-func (n *Node) closeParts() {
-	for _, f := range slices.Backward(n.closers) {
-		ctx, cancel := context.WithTimeout(context.Background(), CloseTimeout)
-		f(ctx)
-		cancel()
-	}
-	n.closers = nil
-}
-
-func (n *Node) onClose(f func(context.Context)) { n.closers = append(n.closers, f) }
-
-// opened registers how to close a component, unless opening it has failed with err. It returns err.
-func (n *Node) opened(err error, closer func(context.Context)) error {
-	if err == nil {
-		n.onClose(closer)
-	}
-	return err
-}
-
 func (n *Node) part(name string) zerolog.Logger { return n.log.With().Str("part", name).Logger() }
-
-// warn logs an error from closing a component.
-func (n *Node) warn(part string, err error) {
-	if err != nil && !errors.Is(err, context.Canceled) {
-		n.log.Warn().Err(err).Str("part", part).Msg("failed to close component")
-	}
-}
 
 // DataFiles returns the names of the files and folders that a node may create in its data folder.
 func DataFiles() []string {

@@ -78,7 +78,7 @@ func (n *Node) logConfig() journal.Config {
 		Replicas:    n.cfg.Log.Replicas, External: n.cfg.external(), Logger: n.part("journal"), Metrics: n.Metrics, Jobs: n.jobs,
 	}
 	if n.ring != nil && c.URL == "" {
-		c.Cluster = n.logCluster()
+		c.Cluster = logCluster(n.cfg, n.ring)
 	}
 	if c.URL == "" && (c.Cluster == nil || c.Cluster.Routes != "") {
 		c.Dir = filepath.Join(n.cfg.Data, LogFolder)
@@ -231,7 +231,7 @@ func fullHostname() string {
 // openActors starts the actors, and waits for the index of weddings, which requests need even on a node without shards.
 func (n *Node) openActors(ctx context.Context) (err error) {
 	d := n.cfg.Delivery
-	slots, err := n.callSlots()
+	slots, err := callSlots(n.cfg.Delivery, n.part("actors"))
 	if err != nil {
 		return err
 	}
@@ -267,7 +267,7 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 	}
 	if n.peers != nil && d.Proxy == "" { // behind a proxy, a failed connection says nothing about this node
 		config.Connect = network.Connect
-		config.Successors = n.successors
+		config.Successors = n.election().successors
 	}
 	if n.System, err = actors.New(config); err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/edge"
 )
 
 // troublesKind is the peer request that asks a node for its unhealthy components.
@@ -25,16 +24,6 @@ func (n *Node) answerTroubles() {
 			return json.Marshal(n.ownTroubles(ctx))
 		})
 	}
-}
-
-// damageCheck reports damage without its details, because /readyz is public.
-func (n *Node) damageCheck() edge.Check {
-	return edge.Check{Name: incidents.DamageComponent, State: func(context.Context) string {
-		if n.Journal.Integrity.DamageTrouble() == "" {
-			return ""
-		}
-		return "the node has found damage in the log; see its incident"
-	}}
 }
 
 // ownTroubles maps the name of each unhealthy component to its detail message.

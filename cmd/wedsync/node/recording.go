@@ -13,7 +13,7 @@ func (n *Node) openRecording(context.Context) error {
 	c := n.cfg.ClickHouse
 	n.records = recording.New(recording.Config{
 		DSN: c.DSN, Cluster: c.Cluster, Library: c.Library, Dir: n.cfg.Data, Node: n.cfg.Node.Name, Alone: n.ring == nil, Clock: n.cfg.Clock,
-		Source: n.Journal, Lead: n.lead, StopTimeout: CloseTimeout, Metrics: n.Metrics, Tracer: n.tracer, Logger: n.part("analytics"),
+		Source: n.Journal, Lead: n.election().lead, StopTimeout: CloseTimeout, Metrics: n.Metrics, Tracer: n.tracer, Logger: n.part("analytics"),
 		Busy: func() bool { return n.System.Busy() }, // the actors are opened later
 		Weddings: func(ctx context.Context, found func(*analytics.Wedding) error) error {
 			return n.System.Weddings().ForAnalytics(ctx, found)

@@ -3,11 +3,9 @@ package node
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/cluster"
-	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 // awaitCores blocks a core node that has no log data until enough other core nodes are visible. Otherwise a
@@ -52,44 +50,4 @@ func (c Config) validateReplicas(v *validator) {
 	case c.Cluster.roles().Has(cluster.Core) && n > len(c.Cluster.Join):
 		v.wrong("log.replicas", n, fmt.Sprintf("is more than the %d core nodes in cluster.join; list them all, or remove the setting", len(c.Cluster.Join)))
 	}
-}
-
-// replicaTrouble describes the log's replicas that are missing, offline or lagging. It returns "" if all are current.
-func (n *Node) replicaTrouble(ctx context.Context) string {
-	peers, err := n.Journal.Replicas(ctx)
-	if err != nil {
-		return err.Error()
-	}
-	least := 3
-	if n.cfg.Log.URL != "" {
-		least = 0
-	}
-	trouble := laggingReplicas(peers, least)
-	if count := n.Journal.ReplicaTrouble(); count != "" {
-		trouble = append(trouble, count)
-	}
-	return strings.Join(trouble, "; ")
-}
-
-// laggingReplicas describes the replicas of the event log if any is not current, or if fewer than least are.
-func laggingReplicas(peers []nodehealth.CoreNode, least int) (trouble []string) {
-	copies, whole := 0, 0
-	for _, p := range peers {
-		if p.Copy {
-			copies++
-		}
-		switch {
-		case !p.Online:
-			trouble = append(trouble, fmt.Sprintf("%s has been offline for %v", p.Name, p.Active.Round(time.Second)))
-		case !p.Copy:
-		case !p.Current:
-			trouble = append(trouble, fmt.Sprintf("%s is behind by %d entries", p.Name, p.Lag))
-		default:
-			whole++
-		}
-	}
-	if want := max(copies, least); whole < want {
-		return append([]string{fmt.Sprintf("%d of %d log replicas are up to date", whole, want)}, trouble...)
-	}
-	return nil
 }

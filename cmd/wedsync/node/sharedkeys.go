@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
@@ -33,8 +34,9 @@ func (n *Node) shareKeys(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	store := keyStore{bucket, n.ring}
 	for {
-		keys, err := n.readShared(ctx, bucket)
+		keys, err := store.read(ctx)
 		if err != nil && !errors.Is(err, journal.ErrNotFound) {
 			return err
 		}
@@ -50,19 +52,25 @@ func (n *Node) shareKeys(ctx context.Context) error {
 		if keys, err = generateShared(n.cfg.Data); err != nil {
 			return err
 		}
-		if err = n.writeShared(ctx, bucket, keys, 0); err != nil && !errors.Is(err, journal.ErrConflict) {
+		if err = store.write(ctx, keys, 0); err != nil && !errors.Is(err, journal.ErrConflict) {
 			return err
 		}
 	}
 }
 
-// readShared returns the cluster's keys, and re-encrypts them if the cluster key has changed.
-func (n *Node) readShared(ctx context.Context, bucket *buckets.Bucket) (sharedKeys, error) {
-	v, err := bucket.Get(ctx, sharedKey)
+// keyStore keeps the shared keys in the log.
+type keyStore struct {
+	bucket *buckets.Bucket
+	ring   *cluster.Keyring
+}
+
+// read returns the cluster's keys, and re-encrypts them if the cluster key has changed.
+func (s keyStore) read(ctx context.Context) (sharedKeys, error) {
+	v, err := s.bucket.Get(ctx, sharedKey)
 	if err != nil {
 		return nil, err
 	}
-	plain, primary, err := n.ring.Open(sharedPurpose, v.Data)
+	plain, primary, err := s.ring.Open(sharedPurpose, v.Data)
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +79,7 @@ func (n *Node) readShared(ctx context.Context, bucket *buckets.Bucket) (sharedKe
 		return nil, fmt.Errorf("cannot decode the cluster's keys: %w", err)
 	}
 	if !primary {
-		err = n.writeShared(ctx, bucket, keys, v.Revision)
+		err = s.write(ctx, keys, v.Revision)
 		if errors.Is(err, journal.ErrConflict) { // another node was faster
 			err = nil
 		}
@@ -79,16 +87,16 @@ func (n *Node) readShared(ctx context.Context, bucket *buckets.Bucket) (sharedKe
 	return keys, err
 }
 
-func (n *Node) writeShared(ctx context.Context, bucket *buckets.Bucket, keys sharedKeys, revision uint64) error {
+func (s keyStore) write(ctx context.Context, keys sharedKeys, revision uint64) error {
 	plain, err := json.Marshal(keys)
 	if err != nil {
 		return err
 	}
-	sealed, err := n.ring.Seal(sharedPurpose, plain)
+	sealed, err := s.ring.Seal(sharedPurpose, plain)
 	if err != nil {
 		return err
 	}
-	_, err = bucket.Update(ctx, sharedKey, sealed, revision)
+	_, err = s.bucket.Update(ctx, sharedKey, sealed, revision)
 	return err
 }
 

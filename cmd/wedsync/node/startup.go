@@ -1,13 +1,6 @@
 package node
 
-import (
-	"context"
-	"sync"
-	"time"
-)
-
-// reportStartEvery is how often a starting node says what it is waiting for.
-const reportStartEvery = 10 * time.Second
+import "context"
 
 // startStep opens one component.
 type startStep struct {
@@ -53,24 +46,4 @@ func (n *Node) openParts(ctx context.Context) (err error) {
 		}
 	}
 	return nil
-}
-
-// reportWait calls wait, and logs what it is waiting for until it returns.
-func (n *Node) reportWait(what string, wait func()) {
-	log := n.log // the first step replaces it
-	done := make(chan struct{})
-	var reporting sync.WaitGroup
-	defer reporting.Wait()
-	defer close(done)
-	reporting.Go(func() {
-		for began := time.Now(); ; {
-			select {
-			case <-time.After(reportStartEvery):
-				log.Warn().Str("waiting_for", what).Dur("waited", time.Since(began).Round(time.Second)).Msg("still starting")
-			case <-done:
-				return
-			}
-		}
-	})
-	wait()
 }
