@@ -39,7 +39,7 @@ func (s *System) spawnTree() *actor.PID {
 		Shard:     shards,
 		Timeout:   s.cfg.Timeout,
 
-		AwaitLoaded: s.Weddings().AwaitLoaded,
+		AwaitLoaded: s.weddings.AwaitLoaded,
 	})
 }
 
@@ -90,7 +90,7 @@ func (s *System) integrationConfig() integration.Config {
 		Composer: s.composer,
 		Vendors:  s.exchange,
 		Rights:   s.exchange,
-		Weddings: s.weddings,
+		Weddings: s.weddings.Reporter(),
 		Healths:  s.health.Store,
 		Erased:   s.erased.Has,
 		Now:      cfg.Now,

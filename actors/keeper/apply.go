@@ -109,7 +109,7 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	}
 	statements := a.statements()
 	// Most events without facts only need the wedding for the text of their messages.
-	reads := k.exists() && !slices.ContainsFunc(statements, k.changesWedding)
+	reads := k.exists() && !slices.ContainsFunc(statements, k.Intake().changesWedding)
 	if !k.exists() {
 		if a.Resend != nil || !slices.ContainsFunc(statements, k.worthCreating) {
 			return Result{NotFound: true}, nil

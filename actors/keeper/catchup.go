@@ -35,16 +35,16 @@ func spansOf(positions []uint64, cause progress.Cause) []progress.Span {
 
 // postpone leaves an event to the catch-up. Its deliveries get their contents, so that they report their outcome if the
 // wedding is available again by then. The index supplies their agency.
-func (s *Service) postpone(ctx context.Context, missed Routing) error {
+func (it Intake) postpone(ctx context.Context, missed Routing) error {
 	ev, st := missed.Event, missed.Statement
-	id := s.likelyKey(st)
+	id := it.s.likelyKey(st)
 	for _, r := range missed.Routed {
-		r.Delivery.Agency = cmp.Or(s.AgencyFor(id, r.Match, ev.Channel), ev.Agency())
+		r.Delivery.Agency = cmp.Or(it.s.AgencyFor(id, r.Match, ev.Channel), ev.Agency())
 		if len(st.Facts) > 0 {
 			r.Delivery.Contents = []event.Content{st.Content(id)}
 		}
 	}
-	return s.missed(ctx, progress.Missed, st.Stamp.Seq)
+	return it.s.missed(ctx, progress.Missed, st.Stamp.Seq)
 }
 
 // likelyKey returns the key of a statement's wedding according to the index.
@@ -222,7 +222,7 @@ func (c *catchUp) page(ctx context.Context, span progress.Span) (end uint64, err
 // apply adds one event to its wedding, and reports whether any of its deliveries is pending.
 func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cause) (pending bool, err error) {
 	st := c.Statement(ev)
-	if st == nil || !c.Needed(st, nil) {
+	if st == nil || !c.Intake().Needed(st, nil) {
 		return false, nil
 	}
 	st.Quiet = cause == progress.Earlier || cause == progress.Settling
@@ -255,7 +255,7 @@ func (c *catchUp) dues(ev *event.Event, st *facts.Statement) (all []Due) {
 		if skipped == event.ReasonOther {
 			continue
 		}
-		whole := c.due(Routed{Match: match, Delivery: d, Outcome: event.Delivered}, st)
+		whole := c.Intake().due(Routed{Match: match, Delivery: d, Outcome: event.Delivered}, st)
 		for _, to := range whole.To {
 			due := whole
 			due.To = []tracking.Address{to}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -112,14 +111,14 @@ func (s *Service) personOf(match registry.Match, channelOwner facts.Owner, ownCh
 	return nil
 }
 
-// DescribeFor implements [wedding.Wedding.Describe].
+// DescribeFor implements wedding.Directory.
 func (d *Directory) DescribeFor(agency string, a tracking.Address) (tracking.Method, bool) {
 	m, ok := d.Describe(a)
 	if agency == "" || m.Kind == tracking.KindSystem || d.Suppressions.Empty() {
 		return m, ok
 	}
 	if entry, found := d.Registry.Lookup(a.Integration); found {
-		m.Unreachable = d.Suppressions.ReasonFor(agency, d.SuppressionAddress(&entry.Integration, m.Contact))
+		m.Unreachable = d.Suppressions.ReasonFor(agency, d.AddressBook().SuppressionAddress(&entry.Integration, m.Contact))
 	}
 	return m, ok
 }
@@ -142,28 +141,14 @@ func (d *Directory) Describe(a tracking.Address) (tracking.Method, bool) {
 		if m.Kind == tracking.KindSystem {
 			describeRecords(&m, entry)
 		} else if m.Kind != "" {
-			m.Contact = d.ContactAt(in, a)
-			m.Unreachable = d.Suppressions.Reason(d.SuppressionAddress(in, m.Contact))
+			m.Contact = d.AddressBook().ContactAt(in, a)
+			m.Unreachable = d.Suppressions.Reason(d.AddressBook().SuppressionAddress(in, m.Contact))
 		}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.described[a] = m
 	return m, m.Kind != ""
-}
-
-// ContactAt returns the address of one of an integration's recipients.
-func (s *Service) ContactAt(in *event.Integration, a tracking.Address) string {
-	if a.To != "" {
-		return strings.TrimSpace(a.To)
-	}
-	var settings map[string]any
-	if account, ok := s.Registry.Lookup(in.Account); ok {
-		_ = json.Unmarshal(account.Integration.Settings, &settings) // the integration's own settings override these
-	}
-	_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
-	own, _ := settings[contract.ReachOf(in.Category).Setting].(string)
-	return strings.TrimSpace(own)
 }
 
 // MisleadingTwins returns the possible duplicates of a wedding that have sent any of its participants away.

@@ -25,7 +25,7 @@ func TestConcurrentReportsWithoutAnActorAreAllStored(t *testing.T) {
 	for i := range reports {
 		reporting.Go(func() {
 			d := &event.Delivery{Integration: fmt.Sprint("crm", i), Contents: []event.Content{{Wedding: "c1", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
-			if _, err := o.Delivered(ctx, d, nil, keeper.Told{}); err != nil {
+			if _, err := o.Reporter().Delivered(ctx, d, nil, keeper.Told{}); err != nil {
 				t.Error(err)
 			}
 		})

@@ -50,24 +50,24 @@ func (c *Relinquish) run(_ context.Context, k *Keeper, _ event.WeddingName) (Res
 // transferredMessage returns the message content for a pending message of a deleted wedding, or facts.ErrNotFound if its
 // reader was not transferred to a possible duplicate. That duplicate sends the facts itself, so only an event with a text of
 // its own is still sent.
-func (s *Service) transferredMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
-	successors, err := s.Index.FindCurrent(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.Replaces(c.Wedding) }})
+func (rp Reporter) transferredMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
+	successors, err := rp.s.Index.FindCurrent(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.Replaces(c.Wedding) }})
 	if err != nil {
 		return nil, err
 	}
 	for _, e := range successors {
-		w, err := s.At(ctx, e.Key)
+		w, err := rp.s.At(ctx, e.Key)
 		works := func(to tracking.Address) bool {
 			return w.Participants.ParticipantOf(w.Recipients.Peek(to).Owner) != nil
 		}
 		switch {
 		case err != nil:
 			return nil, err
-		case w == nil, !slices.ContainsFunc(s.Addresses(d), works):
+		case w == nil, !slices.ContainsFunc(rp.s.Addresses(d), works):
 		case c.Correction != "", !t.Reminder.IsZero(), facts.OnlyFacts(c) && !t.Again:
 			return &MessageContent{MessageContent: messaging.MessageContent{Skip: event.ReasonSuperseded}}, nil
 		default:
-			return s.MessageFrom(w, d, c, t), nil
+			return rp.MessageFrom(w, d, c, t), nil
 		}
 	}
 	return nil, facts.ErrNotFound

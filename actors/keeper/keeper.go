@@ -200,7 +200,7 @@ func (k *Keeper) load(ctx context.Context) error {
 	k.fresh = true
 	if w == nil {
 		k.w = &wedding.Wedding{ID: k.id}
-		k.w.SetPolicy(k.Service)
+		k.w.SetPolicy(k.Policy())
 		k.w.Refresh(k.Now())
 		return nil
 	}

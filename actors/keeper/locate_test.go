@@ -80,7 +80,7 @@ func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 					ID: fmt.Sprint(seed, "-", i), Channel: "desk:north", Type: "timeline.updated", Payload: []byte(payloads[i]),
 					Source: "api", Author: map[string]string{}, OccurredAt: now, AcceptedAt: now,
 				}
-				if err := s.Route(ctx, []keeper.Routing{{Event: ev, Statement: s.Statement(ev)}}); err != nil {
+				if err := s.Intake().Route(ctx, []keeper.Routing{{Event: ev, Statement: s.Statement(ev)}}); err != nil {
 					t.Error(err)
 				}
 			})

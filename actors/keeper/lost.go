@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
@@ -22,14 +21,14 @@ func (c *Forget) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Resul
 }
 
 // LoseDigest notes that one of the events in a digest did not arrive. It adds the event to the contents of d.
-func (s *Service) LoseDigest(ctx context.Context, ev *event.Event, d *event.Delivery) {
-	st := s.Statement(ev)
+func (rp Reporter) LoseDigest(ctx context.Context, ev *event.Event, d *event.Delivery) {
+	st := rp.s.Statement(ev)
 	if st == nil || len(st.Facts) == 0 {
 		return
 	}
-	key := s.likelyKey(st)
-	for i, to := range s.Addresses(d) {
-		result, err := s.try(ctx, key, &Forget{To: to, Events: []uint64{ev.Seq}})
+	key := rp.s.likelyKey(st)
+	for i, to := range rp.s.Addresses(d) {
+		result, err := rp.s.try(ctx, key, &Forget{To: to, Events: []uint64{ev.Seq}})
 		if err == nil && !result.NotFound && i == 0 {
 			d.Contents = facts.Join(d.Contents, []event.Content{st.Content(result.ID)}, true)
 		}
@@ -54,9 +53,4 @@ func (c *LoseNotice) run(ctx context.Context, k *Keeper, _ event.WeddingName) (r
 func (s *Service) LoseNotice(ctx context.Context, key string, c LoseNotice) (*messaging.Notice, error) {
 	result, err := s.Do(ctx, key, &c)
 	return result.Reopened, err
-}
-
-// DefaultRecipients returns the recipients of a delivery that names none. That is "" if the integration has one destination.
-func (s *Service) DefaultRecipients(integration string) []string {
-	return collect.Map(s.Addresses(&event.Delivery{Integration: integration}), func(a tracking.Address) string { return a.To })
 }

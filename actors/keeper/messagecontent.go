@@ -47,17 +47,17 @@ func (s *Service) PendingMessageOf(match registry.Match, st *facts.Statement) me
 // BeginMessage reports that an attempt to a person is about to start, and returns what it must say about one wedding. It
 // returns nil if the wedding does not admit the person, and facts.ErrNotFound if it has been deleted. If the result has a
 // Skip, the pending message is finished.
-func (s *Service) BeginMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
-	result, err := s.try(ctx, c.Wedding, &Report{Report: messaging.Report{Step: messaging.StepBegin, To: s.Addresses(d), Content: c, Turn: &t}})
+func (rp Reporter) BeginMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
+	result, err := rp.s.try(ctx, c.Wedding, &Report{Report: messaging.Report{Step: messaging.StepBegin, To: rp.s.Addresses(d), Content: c, Turn: &t}})
 	if errors.Is(err, journal.ErrFull) {
-		return s.readMessage(ctx, d, c, t)
+		return rp.readMessage(ctx, d, c, t)
 	}
 	if err = cmp.Or(err, result.Err()); err == nil {
-		err = s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections)
+		err = rp.s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections)
 	}
 	switch {
 	case result.NotFound:
-		return s.transferredMessage(ctx, d, c, t)
+		return rp.transferredMessage(ctx, d, c, t)
 	case err != nil:
 		return nil, err
 	case result.Superseded:
@@ -67,21 +67,21 @@ func (s *Service) BeginMessage(ctx context.Context, d *event.Delivery, c event.C
 }
 
 // PreviewMessage returns what a pending message would say now, without beginning an attempt.
-func (s *Service) PreviewMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
+func (rp Reporter) PreviewMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
 	// The result of the person's last message may still be waiting for a checkpoint.
-	if _, err := s.try(ctx, c.Wedding, &Flush{}); err != nil {
+	if _, err := rp.s.try(ctx, c.Wedding, &Flush{}); err != nil {
 		return nil, err
 	}
-	return s.readMessage(ctx, d, c, t)
+	return rp.readMessage(ctx, d, c, t)
 }
 
 // readMessage writes the message content from the stored wedding.
-func (s *Service) readMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
-	w, err := s.At(ctx, c.Wedding)
+func (rp Reporter) readMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
+	w, err := rp.s.At(ctx, c.Wedding)
 	if w == nil {
 		return nil, cmp.Or(err, facts.ErrNotFound)
 	}
-	l := s.MessageFrom(w, d, c, t)
+	l := rp.MessageFrom(w, d, c, t)
 	if l != nil {
 		l.ReadOnly = true
 	}
@@ -89,9 +89,9 @@ func (s *Service) readMessage(ctx context.Context, d *event.Delivery, c event.Co
 }
 
 // MessageFrom returns what a pending message would say according to the caller's copy of a wedding.
-func (s *Service) MessageFrom(w *wedding.Wedding, d *event.Delivery, c event.Content, t messaging.PendingMessage) *MessageContent {
-	to := s.Addresses(d)
-	return s.addressMessage(w, w.Messenger().Content(to, c, t, s.Now()), to, t.Owner)
+func (rp Reporter) MessageFrom(w *wedding.Wedding, d *event.Delivery, c event.Content, t messaging.PendingMessage) *MessageContent {
+	to := rp.s.Addresses(d)
+	return rp.s.addressMessage(w, w.Messenger().Content(to, c, t, rp.s.Now()), to, t.Owner)
 }
 
 // addressMessage completes the message content, unless it is nil. If owner is nil, the wedding supplies it.
@@ -144,7 +144,7 @@ func tokenFor(w *wedding.Wedding, to []tracking.Address, owner facts.Owner) stri
 }
 
 // Release finishes the pending messages to the addresses of d that need not be sent separately. None of their facts counts as failed.
-func (s *Service) Release(ctx context.Context, d *event.Delivery, messages []event.Content) error {
+func (rp Reporter) Release(ctx context.Context, d *event.Delivery, messages []event.Content) error {
 	ended := *d
 	ended.Contents = nil
 	for _, c := range messages { // they share reports, because each costs a write
@@ -160,7 +160,7 @@ func (s *Service) Release(ctx context.Context, d *event.Delivery, messages []eve
 			own.Events = append(own.Events, newest.Stamp.Seq)
 		}
 	}
-	return s.Failed(ctx, &ended, event.Skipped, event.ReasonSuperseded)
+	return rp.Failed(ctx, &ended, event.Skipped, event.ReasonSuperseded)
 }
 
 // IsTransient reports whether a wedding that has failed with err may be available later.

@@ -31,11 +31,11 @@ func TestReportsShareACheckpointUnlessTheyAreLost(t *testing.T) {
 		deliveries := make([]event.Delivery, reports)
 		for i := range deliveries {
 			deliveries[i] = event.Delivery{Integration: fmt.Sprint("crm", i), Contents: []event.Content{{Wedding: "c1", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
-			_, err := o.Begin(ctx, &deliveries[i])
+			_, err := o.Reporter().Begin(ctx, &deliveries[i])
 			o.must(err)
 		}
 		for _, d := range deliveries {
-			unsaved, err := o.Delivered(ctx, &d, nil, keeper.Told{})
+			unsaved, err := o.Reporter().Delivered(ctx, &d, nil, keeper.Told{})
 			o.must(err)
 			all[d.Integration] = unsaved
 		}

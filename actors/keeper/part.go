@@ -24,9 +24,9 @@ type Part struct {
 const partsFresh = time.Second
 
 // partOf describes this node's copies of a change. It returns nil if no others are expected.
-func (s *Service) partOf(copies []Routing) *Part {
+func (it Intake) partOf(copies []Routing) *Part {
 	ev := copies[0].Event
-	if s.Journal.Alone() || !hasCopies(ev) || len(copies) >= ev.Copies {
+	if it.s.Journal.Alone() || !hasCopies(ev) || len(copies) >= ev.Copies {
 		return nil
 	}
 	if copies[0].Statement.IsEmpty() { // the others may not need the wedding
@@ -36,7 +36,7 @@ func (s *Service) partOf(copies []Routing) *Part {
 	if err != nil {
 		return nil
 	}
-	late := s.Now().Sub(ev.AcceptedAt) > partsFresh
+	late := it.s.Now().Sub(ev.AcceptedAt) > partsFresh
 	return &Part{Change: xxhash.Sum64(shared), Copies: len(copies), Of: ev.Copies, Queued: copies[0].Queued, Late: late}
 }
 

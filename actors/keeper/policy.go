@@ -15,44 +15,50 @@ import (
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
-// TimeZone implements wedding.Policy.
-func (s *Service) TimeZone(agency string) string { return s.Registry.Settings.Of(agency).TimeZone }
+// Policy implements wedding.Policy with the registry.
+type Policy struct{ s *Service }
 
-// HasCalendar reports whether the participant with a key may have a connected calendar.
-func (s *Service) HasCalendar(person string) bool {
+// Policy returns what the installation wants participants to be told.
+func (s *Service) Policy() Policy { return Policy{s} }
+
+// TimeZone implements wedding.Policy.
+func (pl Policy) TimeZone(agency string) string { return pl.s.Registry.Settings.Of(agency).TimeZone }
+
+// HasCalendar implements wedding.Policy.
+func (pl Policy) HasCalendar(person string) bool {
 	variable, _, _ := strings.Cut(person, ",")
-	return s.Registry.HasCalendar(variable)
+	return pl.s.Registry.HasCalendar(variable)
 }
 
 // Passes implements wedding.Policy.
-func (s *Service) Passes(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool {
-	_, ev := s.MatchFor(w, p, to, a)
+func (pl Policy) Passes(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool {
+	_, ev := pl.MatchFor(w, p, to, a)
 	return ev != nil
 }
 
-// Rewrites reports whether the mapping that passes an announcement sets a field of the payload.
-func (s *Service) Rewrites(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement, field string) bool {
-	match, _ := s.MatchFor(w, p, to, a)
+// Rewrites implements wedding.Policy.
+func (pl Policy) Rewrites(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement, field string) bool {
+	match, _ := pl.MatchFor(w, p, to, a)
 	if !match.Transforms() {
 		return false
 	}
-	mapping, _ := s.Registry.Mapping(match.Mapping) // a deleted one has no fields
+	mapping, _ := pl.s.Registry.Mapping(match.Mapping) // a deleted one has no fields
 	return mapping.Fields[field] != ""
 }
 
 // MatchFor returns the match through which an announcement would reach a participant at an address, or at any address if
 // to is zero. It also returns the event that was matched, or nil if there is no such match.
-func (s *Service) MatchFor(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) (registry.Match, *event.Event) {
-	now := s.Now().UTC()
+func (pl Policy) MatchFor(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) (registry.Match, *event.Event) {
+	now := pl.s.Now().UTC()
 	for _, channel := range slices.Concat(p.ChannelsOrDefault(), w.Channels) {
 		ev := &event.Event{
 			V: event.Version, Channel: channel, Type: a.Type, Payload: a.Payload, OccurredAt: now, AcceptedAt: now,
 			Source: "api", WeddingID: cmp.Or(a.Wedding, facts.PublicID(w.ID)), Undated: a.Undated,
 		}
-		for _, match := range s.Registry.Resolve(ev) {
-			reached := s.Addresses(&event.Delivery{Integration: match.Entry.Integration.ID, Recipient: match.Recipient})
-			theirs := to == tracking.Address{} && p.Owner.Includes(s.personOf(match, p.Owner, !slices.Contains(w.Channels, channel)))
-			if (theirs || slices.Contains(reached, to)) && s.Router.PassOver(match, ev) == "" {
+		for _, match := range pl.s.Registry.Resolve(ev) {
+			reached := pl.s.Addresses(&event.Delivery{Integration: match.Entry.Integration.ID, Recipient: match.Recipient})
+			theirs := to == tracking.Address{} && p.Owner.Includes(pl.s.personOf(match, p.Owner, !slices.Contains(w.Channels, channel)))
+			if (theirs || slices.Contains(reached, to)) && pl.s.Router.PassOver(match, ev) == "" {
 				return match, ev
 			}
 		}
@@ -60,9 +66,22 @@ func (s *Service) MatchFor(w *wedding.Wedding, p *team.Participant, to tracking.
 	return registry.Match{}, nil
 }
 
-// IsReachable reports whether a participant has a contact method on their own channels.
-func (s *Service) IsReachable(p *team.Participant) bool {
-	return len(s.Directory().Methods(&wedding.Wedding{}, p)) > 0
+// IsReachable implements wedding.Policy.
+func (pl Policy) IsReachable(p *team.Participant) bool {
+	return len(pl.s.Directory().Methods(&wedding.Wedding{}, p)) > 0
+}
+
+// MinorFacts implements wedding.Policy.
+func (pl Policy) MinorFacts(agency string) []string {
+	return pl.s.Registry.Settings.Of(agency).MinorFacts
+}
+
+// ContactRole implements wedding.Policy.
+func (pl Policy) ContactRole(person string) string {
+	if c := pl.s.Registry.Contacts.Get(registry.ContactID(event.OwnerOfTenant(person))); c != nil {
+		return c.Role
+	}
+	return ""
 }
 
 // Reminds reports whether reminders are on for the weddings of an agency, or of none.
@@ -100,11 +119,6 @@ func (s *Service) LinkPrefix() string {
 		return url + "/c/"
 	}
 	return *cmp.Or(s.linkPrefix.Load(), new(""))
-}
-
-// MinorFacts returns the facts whose changes are minor by default in the weddings of an agency, or of none.
-func (s *Service) MinorFacts(agency string) []string {
-	return s.Registry.Settings.Of(agency).MinorFacts
 }
 
 // BesideEarlierRelease reports whether a node of an earlier release is running.

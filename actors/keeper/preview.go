@@ -23,39 +23,45 @@ type Notification struct {
 	Message func() *routing.Message
 }
 
-// PreviewPatch applies the events of a [Patch] to w, which is the caller's copy of the wedding, and returns the
+// Previewer shows what a change would do. It publishes and stores nothing.
+type Previewer struct{ s *Service }
+
+// Previewer returns the Service's previews.
+func (s *Service) Previewer() Previewer { return Previewer{s} }
+
+// Patch applies the events of a [Patch] to w, which is the caller's copy of the wedding, and returns the
 // deliveries that the current mappings would send. It publishes and stores nothing.
-func (s *Service) PreviewPatch(w *wedding.Wedding, events []*event.Event, channels []string) (all []Notification) {
-	now := s.Now()
-	copies := (&Keeper{Service: s, w: w}).copies(&Patch{Events: events, Channels: channels})
-	w.Merge(now, s.admitted(w, copies)...)
+func (pv Previewer) Patch(w *wedding.Wedding, events []*event.Event, channels []string) (all []Notification) {
+	now := pv.s.Now()
+	copies := (&Keeper{Service: pv.s, w: w}).copies(&Patch{Events: events, Channels: channels})
+	w.Merge(now, pv.s.admitted(w, copies)...)
 	together := map[tracking.Address][]*event.Event{}
-	dir := s.Directory()
+	dir := pv.s.Directory()
 	for _, ev := range copies {
-		st := s.Statement(ev)
-		for _, match := range s.Registry.Resolve(ev) {
-			d, skipped, err := s.Router.Route(match, ev, now)
+		st := pv.s.Statement(ev)
+		for _, match := range pv.s.Registry.Resolve(ev) {
+			d, skipped, err := pv.s.Router.Route(match, ev, now)
 			if err != nil || skipped != "" {
 				continue
 			}
 			r := Routed{Match: match, Delivery: d}
 			toPerson := st != nil && IsPersonal(d.Category)
-			if toPerson && !s.previewRoute(w, dir, r, st) {
+			if toPerson && !pv.route(w, dir, r, st) {
 				continue
 			}
-			for _, to := range s.Addresses(d) {
+			for _, to := range pv.s.Addresses(d) {
 				n := Notification{Address: to, Owner: match.Entry.Integration.Principal(), Channel: ev.Channel, Type: ev.Type}
 				together[to] = append(together[to], ev)
 				if toPerson && len(together[to]) == 1 { // the person's first message says everything
 					n.Message = func() *routing.Message {
-						return s.Router.Message(match, s.Compose(w, r, together[to], previewToken))
+						return pv.s.Router.Message(match, pv.s.Compose(w, r, together[to], previewToken))
 					}
 				}
 				all = append(all, n)
 			}
 		}
 	}
-	for _, to := range w.DelayRecipients(s.Directory()) {
+	for _, to := range w.DelayRecipients(pv.s.Directory()) {
 		n := Notification{Address: to, Owner: w.Recipients.Peek(to).Owner, Type: event.WeddingUpdate}
 		if p := w.Participants.ParticipantOf(n.Owner); p != nil && len(p.ChannelsOrDefault()) > 0 {
 			n.Channel = p.ChannelsOrDefault()[0]
@@ -68,61 +74,61 @@ func (s *Service) PreviewPatch(w *wedding.Wedding, events []*event.Event, channe
 // previewToken leads nowhere, because a real one could answer for the person.
 const previewToken = "personal-link"
 
-// previewRoute routes a delivery to a person in a copy of a wedding, and reports whether the person needs it.
-func (s *Service) previewRoute(w *wedding.Wedding, dir wedding.Directory, r Routed, st *facts.Statement) bool {
-	due := s.due(r, st)
-	verdict := w.Route(dir, due.To, due.Owner, st, s.Now())
+// route routes a delivery to a person in a copy of a wedding, and reports whether the person needs it.
+func (pv Previewer) route(w *wedding.Wedding, dir wedding.Directory, r Routed, st *facts.Statement) bool {
+	due := pv.s.Intake().due(r, st)
+	verdict := w.Route(dir, due.To, due.Owner, st, pv.s.Now())
 	r.Delivery.Contents = []event.Content{verdict.Content}
 	return verdict.Skip == ""
 }
 
-// PreviewEvent returns an event with the wedding that it alone describes, for the preview of a message to a person. It reads
+// Event returns an event with the wedding that it alone describes, for the preview of a message to a person. It reads
 // no wedding, because the caller may not be allowed to see one.
-func (s *Service) PreviewEvent(ev *event.Event, integration string) *event.Event {
-	entry, ok := s.Registry.Lookup(integration)
+func (pv Previewer) Event(ev *event.Event, integration string) *event.Event {
+	entry, ok := pv.s.Registry.Lookup(integration)
 	if !ok || !IsPersonal(entry.Integration.Category) {
 		return ev
 	}
-	st := s.Statement(ev)
+	st := pv.s.Statement(ev)
 	if st == nil || len(st.Facts) == 0 {
 		return ev
 	}
 	w := &wedding.Wedding{ID: firstKey(st)}
-	w.Merge(s.Now(), st)
+	w.Merge(pv.s.Now(), st)
 	r := Routed{Match: registry.Match{Entry: entry}, Delivery: &event.Delivery{Integration: integration, Contents: []event.Content{st.Content(w.ID)}}}
-	return s.Compose(w, r, []*event.Event{ev}, "")[0]
+	return pv.s.Compose(w, r, []*event.Event{ev}, "")[0]
 }
 
-// PreviewApplied returns a copy of the wedding whose facts an event states, as it is or will be once the event has been applied. It
+// Applied returns a copy of the wedding whose facts an event states, as it is or will be once the event has been applied. It
 // returns nil if there is none.
-func (s *Service) PreviewApplied(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
-	st := s.Statement(ev)
+func (pv Previewer) Applied(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
+	st := pv.s.Statement(ev)
 	if st == nil || len(st.Facts) == 0 {
 		return nil, nil
 	}
-	at, err := s.place(ctx, st)
+	at, err := pv.s.place(ctx, st)
 	if at.Found == nil || err != nil {
 		return nil, err
 	}
 	w, version := at.Found, at.Found.Version
 	if w.AdmitsAuthor(st) {
-		w.Merge(s.Now(), st)
+		w.Merge(pv.s.Now(), st)
 	}
 	if w.Version == version || !w.Filter().KeepsUpToDate() {
 		return w, nil
 	}
-	if pending, err := s.unapplied(ctx, ev.Seq); pending || err != nil {
+	if pending, err := pv.unapplied(ctx, ev.Seq); pending || err != nil {
 		return w, err
 	}
-	at, err = s.place(ctx, st) // it has been applied since, or belongs to a deleted wedding with the same ID
+	at, err = pv.s.place(ctx, st) // it has been applied since, or belongs to a deleted wedding with the same ID
 	return at.Found, err
 }
 
 // unapplied reports whether the event at a position may still be applied to its wedding, by routing or from the backlog.
-func (s *Service) unapplied(ctx context.Context, seq uint64) (bool, error) {
-	if routed, err := s.Journal.Routing.RoutedUpTo(ctx); routed < seq || err != nil {
+func (pv Previewer) unapplied(ctx context.Context, seq uint64) (bool, error) {
+	if routed, err := pv.s.Journal.Routing.RoutedUpTo(ctx); routed < seq || err != nil {
 		return true, err
 	}
-	backlog, err := s.Journal.Weddings().Backlog(ctx)
+	backlog, err := pv.s.Journal.Weddings().Backlog(ctx)
 	return slices.ContainsFunc(backlog, func(span progress.Span) bool { return span.From <= seq && seq <= span.To }), err
 }

@@ -85,33 +85,39 @@ func (c *ReadRecord) run(_ context.Context, k *Keeper, _ event.WeddingName) (Res
 	return Result{}, nil
 }
 
+// RecordLinks keeps each record in a vendor's system linked to at most one wedding.
+type RecordLinks struct{ s *Service }
+
+// RecordLinks returns the links between weddings and records.
+func (s *Service) RecordLinks() RecordLinks { return RecordLinks{s} }
+
 // LinkedTo returns the weddings that are linked to a record. There are several only while two links are racing.
-func (s *Service) LinkedTo(ctx context.Context, integration, id string) ([]*wedding.Entry, error) {
-	return s.Index.FindCurrent(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Records[integration] == id }})
+func (ls RecordLinks) LinkedTo(ctx context.Context, integration, id string) ([]*wedding.Entry, error) {
+	return ls.s.Index.FindCurrent(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Records[integration] == id }})
 }
 
-// StoreLink carries out a LinkRecord. It returns an *event.FieldError if the record is another wedding's.
-func (s *Service) StoreLink(ctx context.Context, w *wedding.Wedding, link LinkRecord) error {
-	unlock, err := s.lockLinks(ctx, link.Integration)
+// Store carries out a LinkRecord. It returns an *event.FieldError if the record is another wedding's.
+func (ls RecordLinks) Store(ctx context.Context, w *wedding.Wedding, link LinkRecord) error {
+	unlock, err := ls.lock(ctx, link.Integration)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	if err := s.CheckRecordFree(ctx, w.Key(), link.Integration, link.Record); err != nil {
+	if err := ls.CheckFree(ctx, w.Key(), link.Integration, link.Record); err != nil {
 		return err
 	}
-	result, err := s.Do(ctx, w.Key(), &link)
+	result, err := ls.s.Do(ctx, w.Key(), &link)
 	return cmp.Or(err, result.Err())
 }
 
-// lockLinks waits until this node is storing no other link to an integration's records.
-func (s *Service) lockLinks(ctx context.Context, integration string) (unlock func(), err error) {
+// lock waits until this node is storing no other link to an integration's records.
+func (ls RecordLinks) lock(ctx context.Context, integration string) (unlock func(), err error) {
 	done := make(chan struct{})
 	for {
-		other, busy := s.linking.LoadOrStore(integration, done)
+		other, busy := ls.s.linking.LoadOrStore(integration, done)
 		if !busy {
 			return func() {
-				s.linking.Delete(integration)
+				ls.s.linking.Delete(integration)
 				close(done)
 			}, nil
 		}
@@ -124,13 +130,13 @@ func (s *Service) lockLinks(ctx context.Context, integration string) (unlock fun
 	}
 }
 
-// CheckRecordFree returns an *event.FieldError if a record is linked to a wedding other than the one with a key. Two nodes can link a record
+// CheckFree returns an *event.FieldError if a record is linked to a wedding other than the one with a key. Two nodes can link a record
 // at the same moment, so each attempt checks this too.
-func (s *Service) CheckRecordFree(ctx context.Context, key, integration, id string) error {
+func (ls RecordLinks) CheckFree(ctx context.Context, key, integration, id string) error {
 	if id == "" {
 		return nil
 	}
-	linked, err := s.LinkedTo(ctx, integration, id)
+	linked, err := ls.LinkedTo(ctx, integration, id)
 	other := func(e *wedding.Entry) bool { return facts.PublicID(e.Key) != facts.PublicID(key) }
 	if slices.ContainsFunc(linked, other) { // the caller may not be allowed to know which
 		return &event.FieldError{Field: "id", Reason: fmt.Sprintf("%q is linked to another wedding; check the ID, or remove that link first", id)}

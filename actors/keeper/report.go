@@ -107,48 +107,54 @@ func (c *Checkpoint) run(ctx context.Context, k *Keeper, _ event.WeddingName) (R
 	return Result{}, nil
 }
 
+// Reporter reports the steps of a delivery to its weddings, and asks them what a message must say.
+type Reporter struct{ s *Service }
+
+// Reporter returns the Service's methods for deliveries.
+func (s *Service) Reporter() Reporter { return Reporter{s} }
+
 // Begin reports that an attempt is about to start. It returns true instead if the delivery is superseded, and must be
 // skipped. As with the other reports, it fails only if it cannot store a correction or change the backlog, and must then
 // be repeated.
-func (s *Service) Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error) {
-	result, err := s.report(ctx, d, messaging.Report{Step: messaging.StepBegin, To: s.Addresses(d)}, nil, false)
+func (rp Reporter) Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error) {
+	result, err := rp.report(ctx, d, messaging.Report{Step: messaging.StepBegin, To: rp.s.Addresses(d)}, nil, false)
 	return result.Superseded, err
 }
 
 // Decline reports that a delivery has not used its grant.
-func (s *Service) Decline(ctx context.Context, d *event.Delivery) error {
-	_, err := s.report(ctx, d, messaging.Report{Step: messaging.StepDeclined, To: s.Addresses(d)}, nil, false)
+func (rp Reporter) Decline(ctx context.Context, d *event.Delivery) error {
+	_, err := rp.report(ctx, d, messaging.Report{Step: messaging.StepDeclined, To: rp.s.Addresses(d)}, nil, false)
 	return err
 }
 
 // Refused reports that the vendor has not accepted an attempt: it has responded with an error, or was not called after all.
-func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
-	_, err := s.report(ctx, d, messaging.Report{Step: messaging.StepRefused, To: s.Addresses(d)}, nil, false)
+func (rp Reporter) Refused(ctx context.Context, d *event.Delivery) error {
+	_, err := rp.report(ctx, d, messaging.Report{Step: messaging.StepRefused, To: rp.s.Addresses(d)}, nil, false)
 	return err
 }
 
 // Retrying reports that the vendor has refused an attempt, and that the planner must see this while the delivery is retried.
-func (s *Service) Retrying(ctx context.Context, d *event.Delivery, v contract.Verdict) error {
+func (rp Reporter) Retrying(ctx context.Context, d *event.Delivery, v contract.Verdict) error {
 	refusal := &tracking.Refusal{Reason: v.Reason, Permanent: v.Kind != contract.KindRetry}
-	_, err := s.report(ctx, d, messaging.Report{Step: messaging.StepRefused, To: s.Addresses(d), Refusal: refusal}, nil, false)
+	_, err := rp.report(ctx, d, messaging.Report{Step: messaging.StepRefused, To: rp.s.Addresses(d), Refusal: refusal}, nil, false)
 	return err
 }
 
 // Delivered reports that the vendor has accepted a delivery for all but the recipients in left. It returns nil if the
 // wedding has stored that, as it always has if any are left.
-func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string, told Told) (*Unsaved, error) {
-	reached := slices.DeleteFunc(s.Addresses(d), func(a tracking.Address) bool { return slices.Contains(left, a.To) })
+func (rp Reporter) Delivered(ctx context.Context, d *event.Delivery, left []string, told Told) (*Unsaved, error) {
+	reached := slices.DeleteFunc(rp.s.Addresses(d), func(a tracking.Address) bool { return slices.Contains(left, a.To) })
 	m := messaging.Report{Step: messaging.StepDelivered, To: reached, Defer: mayDefer(d) && len(left) == 0, Written: told.Written}
-	result, err := s.report(ctx, d, m, told.Said, false)
+	result, err := rp.report(ctx, d, m, told.Said, false)
 	if err == nil && len(told.Covered) > 0 {
-		err = s.Release(ctx, d, told.Covered)
+		err = rp.Release(ctx, d, told.Covered)
 	}
 	if err != nil || !result.Deferred {
 		return nil, err
 	}
 	m.Defer = false
 	checkpoint := func(ctx context.Context) error {
-		_, err := s.report(ctx, d, m, told.Said, true)
+		_, err := rp.report(ctx, d, m, told.Said, true)
 		return err
 	}
 	return &Unsaved{Checkpoint: result.save.share(checkpoint), save: result.save}, nil
@@ -164,26 +170,26 @@ func mayDefer(d *event.Delivery) bool {
 }
 
 // Failed reports that a delivery was dead-lettered or skipped.
-func (s *Service) Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error {
-	_, err := s.report(ctx, d, messaging.Report{Step: messaging.StepFailed, To: s.Addresses(d), Outcome: outcome, Reason: reason}, nil, false)
+func (rp Reporter) Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error {
+	_, err := rp.report(ctx, d, messaging.Report{Step: messaging.StepFailed, To: rp.s.Addresses(d), Outcome: outcome, Reason: reason}, nil, false)
 	return err
 }
 
 // report sends a report to each of a delivery's weddings, and returns the result of the last that is available.
-func (s *Service) report(ctx context.Context, d *event.Delivery, m messaging.Report, said map[string]*tracking.SentValues, checkpoint bool) (last Result, err error) {
+func (rp Reporter) report(ctx context.Context, d *event.Delivery, m messaging.Report, said map[string]*tracking.SentValues, checkpoint bool) (last Result, err error) {
 	for _, c := range d.Contents {
 		m.Content, m.Said = c, said[c.Wedding]
-		result, err := s.try(ctx, c.Wedding, reportCommand(m, checkpoint))
+		result, err := rp.s.try(ctx, c.Wedding, reportCommand(m, checkpoint))
 		if err != nil {
 			if ctx.Err() == nil && (m.Step == messaging.StepDelivered || m.Step == messaging.StepFailed) {
-				if err := s.missed(ctx, progress.Missed, c.Events...); err != nil {
+				if err := rp.s.missed(ctx, progress.Missed, c.Events...); err != nil {
 					return Result{}, err
 				}
 			}
 			continue // the delivery goes on
 		}
 		last = result
-		if err := s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections); err != nil {
+		if err := rp.s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections); err != nil {
 			return Result{}, err
 		}
 	}

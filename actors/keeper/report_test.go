@@ -30,9 +30,9 @@ func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 
 			d := original
 			d.Replay = replay
-			_, err := o.Begin(ctx, &d)
+			_, err := o.Reporter().Begin(ctx, &d)
 			o.must(err)
-			unsaved, err := o.Delivered(ctx, &d, nil, keeper.Told{})
+			unsaved, err := o.Reporter().Delivered(ctx, &d, nil, keeper.Told{})
 			o.must(err)
 			if replay == 0 && unsaved == nil {
 				t.Fatal("the success had a save of its own")
@@ -40,7 +40,7 @@ func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 
 			k = o.NewKeeper("c1", 2)
 			if replay > 0 {
-				o.must(o.Failed(ctx, &original, event.Dead, "expired"))
+				o.must(o.Reporter().Failed(ctx, &original, event.Dead, "expired"))
 			}
 			if unsaved != nil {
 				o.must(unsaved.Checkpoint(ctx))
@@ -80,7 +80,7 @@ func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
 	o.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
 	barn := event.Fact{Name: facts.Place, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
 	d := event.Delivery{Integration: "crm", Contents: []event.Content{{Wedding: "k7", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
-	_, err = o.Delivered(ctx, &d, nil, keeper.Told{})
+	_, err = o.Reporter().Delivered(ctx, &d, nil, keeper.Told{})
 	o.must(err)
 	if oldestMessage() == base {
 		t.Error("the result has left the replaced values in the log")

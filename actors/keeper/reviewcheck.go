@@ -38,7 +38,7 @@ func (c *ReviewCheck) Awaited(ctx context.Context, d *event.Delivery) (key strin
 	for _, key := range weddingKeys(d) {
 		awaited, known := c.results[key]
 		if !known {
-			if awaited, err = c.s.unreviewedAt(ctx, key); err != nil {
+			if awaited, err = c.unreviewedAt(ctx, key); err != nil {
 				return "", err
 			}
 			collect.Put(&c.results, key, awaited)
@@ -64,9 +64,9 @@ func weddingKeys(d *event.Delivery) (keys []string) {
 
 // unreviewedAt follows a key to its wedding, and returns that wedding's own key if it awaits review. A damaged wedding cannot be
 // reviewed, so nothing waits for it.
-func (s *Service) unreviewedAt(ctx context.Context, key string) (string, error) {
+func (c *ReviewCheck) unreviewedAt(ctx context.Context, key string) (string, error) {
 	for range mostRedirects {
-		w, _, err := s.readStored(ctx, key)
+		w, _, err := c.s.readStored(ctx, key)
 		switch {
 		case IsTransient(err):
 			return "", err

@@ -27,28 +27,34 @@ type Routed struct {
 	Granted  bool      // set by Service.Route; see tracking.Recipient.Grant
 }
 
+// Intake adds routed events to their weddings, and registers their deliveries there.
+type Intake struct{ s *Service }
+
+// Intake returns the Service's methods for routing.
+func (s *Service) Intake() Intake { return Intake{s} }
+
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
-func (s *Service) Needed(st *facts.Statement, routed []Routed) bool {
+func (it Intake) Needed(st *facts.Statement, routed []Routed) bool {
 	toPerson := func(r Routed) bool { return r.Outcome == "" && IsPersonal(r.Delivery.Category) }
-	return s.changesWedding(st) || slices.ContainsFunc(routed, toPerson)
+	return it.changesWedding(st) || slices.ContainsFunc(routed, toPerson)
 }
 
-func (s *Service) changesWedding(st *facts.Statement) bool {
+func (it Intake) changesWedding(st *facts.Statement) bool {
 	if !st.IsEmpty() {
 		return true
 	}
-	if !links(st) || s.Index.Linked(st) {
+	if !links(st) || it.s.Index.Linked(st) {
 		return false
 	}
-	exists := func(n event.WeddingName) bool { return s.Index.Lookup(n.String()) != nil }
+	exists := func(n event.WeddingName) bool { return it.s.Index.Lookup(n.String()) != nil }
 	return facts.IsUpdate(st.Event.Type) || slices.ContainsFunc(st.Named(), exists)
 }
 
 // InvolvesStranger reports whether a statement comes from or names an owner who is not known to work on its wedding. Facts
 // merge in any order, but such a statement must follow the earlier events of its channel, which may add that owner.
-func (s *Service) InvolvesStranger(st *facts.Statement) bool {
+func (it Intake) InvolvesStranger(st *facts.Statement) bool {
 	isStranger := func(owner facts.Owner) bool {
-		entry := s.Index.Lookup(st.Named()[0].String())
+		entry := it.s.Index.Lookup(st.Named()[0].String())
 		return entry == nil || !entry.Admits(owner)
 	}
 	byStranger := st.Author != nil && isStranger(st.Author)
@@ -78,11 +84,11 @@ func (r Routing) mergesWith(other Routing) bool {
 //
 // If the wedding is unavailable, the deliveries are sent as they are and the copies join the backlog. After an error,
 // Route must be repeated.
-func (s *Service) Route(ctx context.Context, copies []Routing) error {
+func (it Intake) Route(ctx context.Context, copies []Routing) error {
 	if len(copies) == 0 {
 		return nil
 	}
-	part := s.partOf(copies)
+	part := it.partOf(copies)
 	for len(copies) > 0 { // usually once, but a channel can imply another wedding or author
 		alike := []Routing{copies[0]}
 		var others []Routing
@@ -93,7 +99,7 @@ func (s *Service) Route(ctx context.Context, copies []Routing) error {
 				others = append(others, r)
 			}
 		}
-		if err := s.routeTogether(ctx, alike, part); err != nil {
+		if err := it.routeTogether(ctx, alike, part); err != nil {
 			return err
 		}
 		copies = others
@@ -103,30 +109,30 @@ func (s *Service) Route(ctx context.Context, copies []Routing) error {
 }
 
 // routeTogether routes copies that share one command.
-func (s *Service) routeTogether(ctx context.Context, copies []Routing, part *Part) error {
+func (it Intake) routeTogether(ctx context.Context, copies []Routing, part *Part) error {
 	first := copies[0]
-	result, err := s.track(WithOutboxWait(ctx, first.Event.Waited), copies, part, nil)
+	result, err := it.track(WithOutboxWait(ctx, first.Event.Waited), copies, part, nil)
 	if err != nil && ctx.Err() != nil {
 		return ctx.Err()
 	}
 	if err != nil {
 		for _, r := range copies {
-			if err := s.postpone(ctx, r); err != nil {
+			if err := it.postpone(ctx, r); err != nil {
 				return err
 			}
 		}
 	}
-	return s.Correct(ctx, first.Event.DedupKey(), first.Event.Channel, result.Corrections)
+	return it.s.Correct(ctx, first.Event.DedupKey(), first.Event.Channel, result.Corrections)
 }
 
 // Resend registers the delivery of an event that is sent again. It reports whether later events replace the delivery.
-func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Resend) (superseded bool) {
-	st := s.Statement(ev)
+func (it Intake) Resend(ctx context.Context, ev *event.Event, r Routed, how Resend) (superseded bool) {
+	st := it.s.Statement(ev)
 	if st == nil || len(r.Delivery.Digest) > 1 { // a digest's contents and body cover several events
 		return false
 	}
 	Forward(r, ev, st)
-	result, err := s.track(ctx, []Routing{{Event: ev, Statement: st, Routed: []Routed{r}}}, nil, &how)
+	result, err := it.track(ctx, []Routing{{Event: ev, Statement: st, Routed: []Routed{r}}}, nil, &how)
 	if err != nil || len(result.Dues) == 0 {
 		return false
 	}
@@ -137,12 +143,12 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 }
 
 // track sends the copies of an event to their wedding in one command, and completes the deliveries that it has registered.
-func (s *Service) track(ctx context.Context, copies []Routing, part *Part, resend *Resend) (Result, error) {
-	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Part: part, Returned: returnedChange(copies)}
+func (it Intake) track(ctx context.Context, copies []Routing, part *Part, resend *Resend) (Result, error) {
+	a := &Apply{Statement: copies[0].Statement, Dues: it.dues(copies[0], resend), Resend: resend, Part: part, Returned: returnedChange(copies)}
 	for _, r := range copies[1:] {
-		a.Others = append(a.Others, Copy{Seq: r.Event.Seq, Channel: r.Event.Channel, ChannelOwner: r.Statement.ChannelOwner, Dues: s.dues(r, resend)})
+		a.Others = append(a.Others, Copy{Seq: r.Event.Seq, Channel: r.Event.Channel, ChannelOwner: r.Statement.ChannelOwner, Dues: it.dues(r, resend)})
 	}
-	result, err := s.try(ctx, firstKey(a.Statement), a)
+	result, err := it.s.try(ctx, firstKey(a.Statement), a)
 	switch {
 	case err != nil:
 	case result.NotFound: // a stranger must not send in the name of the wedding's agency, or at its cost
@@ -152,17 +158,17 @@ func (s *Service) track(ctx context.Context, copies []Routing, part *Part, resen
 			}
 		}
 	default:
-		s.complete(copies[0], &result, result.Dues)
+		it.complete(copies[0], &result, result.Dues)
 		for i, dues := range result.Others {
-			s.complete(copies[1+i], &result, dues) // #nosec G602 -- there is at most one result for each copy
+			it.complete(copies[1+i], &result, dues) // #nosec G602 -- there is at most one result for each copy
 		}
 	}
 	return result, err
 }
 
-func (s *Service) dues(r Routing, resend *Resend) []Due {
+func (it Intake) dues(r Routing, resend *Resend) []Due {
 	return collect.Map(r.Routed, func(routed Routed) Due {
-		due := s.due(routed, r.Statement)
+		due := it.due(routed, r.Statement)
 		due.FactsOnly = resend != nil && factsOnly(routed.Match, r.Event, r.Statement)
 		due.Grant = resend == nil && len(due.To) == 1 && !routed.Delivery.Unencoded // an unwritten message needs Begin
 		return due
@@ -170,10 +176,10 @@ func (s *Service) dues(r Routing, resend *Resend) []Due {
 }
 
 // complete gives the deliveries of one copy what the wedding has returned for them.
-func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
+func (it Intake) complete(to Routing, result *Result, dues []DueResult) {
 	ev, st, routed := to.Event, to.Statement, to.Routed
 	contents := []event.Content{st.Content(result.ID)}
-	deadline := brief.Deadline(result.Summary, s.Now())
+	deadline := brief.Deadline(result.Summary, it.s.Now())
 	inLoop := to.inLoop(result.Looping)
 	for i, r := range routed {
 		d := r.Delivery
@@ -242,9 +248,9 @@ func viewer(match registry.Match, st *facts.Statement) facts.Owner {
 	return st.ChannelOwner
 }
 
-func (s *Service) due(r Routed, st *facts.Statement) Due {
+func (it Intake) due(r Routed, st *facts.Statement) Due {
 	return Due{
-		To: s.Addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: s.personOf(r.Match, st.ChannelOwner, true),
+		To: it.s.Addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: it.s.personOf(r.Match, st.ChannelOwner, true),
 		Personal: IsPersonal(r.Delivery.Category), Outcome: r.Outcome, Reason: r.Reason,
 	}
 }

@@ -196,7 +196,7 @@ func (s *Service) decodeStored(id string, data []byte, gaps wedding.Gaps) (*wedd
 	w.AdoptComments()
 	w.AdoptNotifying()
 	w.Recover(gaps)
-	w.SetPolicy(s)
+	w.SetPolicy(s.Policy())
 	return w, nil
 }
 

@@ -112,7 +112,7 @@ func (k *Keeper) reschedule() {
 func (s *Service) Wake(ctx context.Context, id string, m Wake) (*wedding.Wedding, error) {
 	result, err := s.Do(ctx, id, &m)
 	if result.Wedding != nil {
-		result.Wedding.SetPolicy(s)
+		result.Wedding.SetPolicy(s.Policy())
 	}
 	return result.Wedding, err
 }

@@ -14,11 +14,7 @@ import (
 
 // Ways returns a hash of the ways to reach a wedding's participants, including the filters of their mappings. It reads only
 // memory. If it differs from [wedding.Entry.Ways], the wedding must compare its participants again.
-//
-// Package reminders caches the result of that comparison, so its key must cover whatever this method reads.
-func (s *Service) Ways(e *wedding.Entry) string { return s.Directory().ways(e) }
-
-func (d *Directory) ways(e *wedding.Entry) string {
+func (d *Directory) Ways(e *wedding.Entry) string {
 	var text strings.Builder
 	if d.ReportsStates(e.Agency, e.ID) { // a new mapping gets the current mirrored states
 		text.WriteString("mirrored\n")
@@ -74,7 +70,7 @@ func (d *Directory) writeFilters(text *strings.Builder, channels []string, integ
 func (k *Keeper) noteWays(dir *Directory) {
 	k.w.Ways = ""
 	if k.w.Filter().KeepsUpToDate() || k.w.Private == nil && (k.ReportsStates(k.w.Agency, k.w.ID) || k.hasRecords()) {
-		k.w.Ways = dir.ways(k.w.Entry())
+		k.w.Ways = dir.Ways(k.w.Entry())
 	}
 }
 

@@ -49,7 +49,7 @@ type ownerVar struct{ name, id string }
 func (s *Service) personFilter(who *Subject) sift.Filter {
 	filter := sift.Filter(collect.Map(who.All, func(one *event.DataSubject) sift.Term { return sift.Address(one.Name) }))
 	senders := collect.Filter(s.Registry.IntegrationsWith(filter.Passes), func(in event.Integration) bool {
-		return filter.Passes([]byte(s.Weddings.ContactAt(&in, tracking.Address{})))
+		return filter.Passes([]byte(s.Weddings.AddressBook().ContactAt(&in, tracking.Address{})))
 	})
 	for _, in := range senders {
 		filter = append(filter, sift.Field("integration", in.ID))

@@ -21,7 +21,7 @@ type correspondent struct {
 func (s *Service) soleAddresses(who *Subject) map[correspondent]time.Time {
 	own, shared := map[correspondent]time.Time{}, map[string]bool{"": true}
 	for _, in := range s.Registry.Integrations() {
-		for to := range strings.SplitSeq(s.Weddings.ContactAt(&in, tracking.Address{}), ",") {
+		for to := range strings.SplitSeq(s.Weddings.AddressBook().ContactAt(&in, tracking.Address{}), ",") {
 			c := correspondent{in.Account, address.Key(to)}
 			switch since, known := own[c]; {
 			case !who.Custody.HasOwner(in.Owner):

@@ -130,7 +130,7 @@ func (s *Service) contactsWith(custody Custody, addresses []string) map[*registr
 		}
 		for _, link := range c.Links {
 			if entry, ok := s.Registry.Lookup(link.Integration); ok {
-				all[c] = append(all[c], s.Weddings.ContactAt(&entry.Integration, tracking.Address{}))
+				all[c] = append(all[c], s.Weddings.AddressBook().ContactAt(&entry.Integration, tracking.Address{}))
 			}
 		}
 	}

@@ -70,7 +70,7 @@ func (s *Service) transcribe(conn contract.Connection, d *event.Delivery) *event
 	if !ok {
 		return nil
 	}
-	t.To = s.Weddings.ContactAt(&entry.Integration, tracking.Address{To: d.Recipient})
+	t.To = s.Weddings.AddressBook().ContactAt(&entry.Integration, tracking.Address{To: d.Recipient})
 	return t
 }
 

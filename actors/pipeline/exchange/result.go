@@ -47,7 +47,7 @@ func (a *Result) BlameNode(cause error) {
 // completes the record and enqueues the deliveries to the recipients that were not reached.
 func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error {
 	if a.Skipped() {
-		return s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) error { return s.Weddings.Refused(ctx, d) })
+		return s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) error { return s.Weddings.Reporter().Refused(ctx, d) })
 	}
 	delivered := a.Verdict.Kind == contract.KindDelivered
 	if a.Blocked == nil {
@@ -62,11 +62,11 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 		if err := s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
 			switch {
 			case delivered:
-				_, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left, a.Told)
+				_, err = s.Weddings.Reporter().Delivered(ctx, d, a.Verdict.Left, a.Told)
 			case a.Shared.Refused:
-				err = s.Weddings.Retrying(ctx, d, a.Verdict)
+				err = s.Weddings.Reporter().Retrying(ctx, d, a.Verdict)
 			default:
-				err = s.Weddings.Refused(ctx, d)
+				err = s.Weddings.Reporter().Refused(ctx, d)
 			}
 			return err
 		}); err != nil {

@@ -132,7 +132,7 @@ func (l *Log) record(ctx context.Context, results []core.Result, urgent bool) er
 	}
 	for _, r := range collect.Filter(results, skipsFacts) {
 		if err := l.persist(ctx, "reporting a skipped delivery", func(ctx context.Context) error {
-			return l.Weddings.Failed(ctx, r.Delivery, event.Skipped, r.Record.Result.Reason)
+			return l.Weddings.Reporter().Failed(ctx, r.Delivery, event.Skipped, r.Record.Result.Reason)
 		}); err != nil {
 			return err
 		}

@@ -102,7 +102,7 @@ func (s *Service) HandleLateFailure(ctx context.Context, r *event.Receipt, ref *
 		d.News = &event.News{Since: d.AcceptedAt}
 	}
 	f.classify(d)
-	if err := s.Weddings.NoteVerdict(ctx, d, f.verdict); err != nil {
+	if err := s.Weddings.Reporter().NoteVerdict(ctx, d, f.verdict); err != nil {
 		return err
 	}
 	if err := s.recordFailure(ctx, f, d); err != nil {
@@ -160,7 +160,7 @@ func (s *Service) findSender(f *failure, receiver *registry.Entry, conn contract
 			f.unmapped, f.addressed, found = prover.ProveReference(f.ref)
 			f.listed = !f.addressed
 		}
-		return found && s.Weddings.Vouches(&receiver.Integration, &f.entry.Integration)
+		return found && s.Weddings.AddressBook().Vouches(&receiver.Integration, &f.entry.Integration)
 	}
 	account := cmp.Or(receiver.Integration.Account, receiver.Integration.ID)
 	candidates := append(s.Registry.AccountUsers(account), account)
@@ -199,7 +199,7 @@ func (s *Service) findDelivery(f *failure, matches []registry.Match, ev *event.E
 	defaults := submit.DefaultRecipients(f.entry)
 	listed := slices.IndexFunc(defaults, f.isAbout)
 	mayBeDefault := func() bool {
-		return defaults == nil && f.ref.Replay > 0 && s.Weddings.SendsTo(&f.entry.Integration, f.ref.Recipient)
+		return defaults == nil && f.ref.Replay > 0 && s.Weddings.AddressBook().SendsTo(&f.entry.Integration, f.ref.Recipient)
 	}
 	if at < 0 && (listed >= 0 || mayBeDefault()) {
 		at = find(func(recipient string) bool { return recipient == "" })
@@ -305,7 +305,7 @@ func (s *Service) requeueFailed(ctx context.Context, f *failure, r keeper.Routed
 	case errors.Is(err, journal.ErrUnavailable):
 		return err
 	case errors.Is(err, submit.ErrSuperseded):
-		if err := s.Weddings.Release(ctx, d, d.Contents); err != nil {
+		if err := s.Weddings.Reporter().Release(ctx, d, d.Contents); err != nil {
 			return err
 		}
 		b.End(d, event.Skipped, event.ReasonSuperseded, now)
@@ -337,7 +337,7 @@ func (s *Service) reopen(ctx context.Context, r keeper.Routed, events []*event.E
 	}
 	if len(d.Digest) > 0 {
 		for _, ev := range events {
-			s.Weddings.LoseDigest(ctx, ev, d)
+			s.Weddings.Reporter().LoseDigest(ctx, ev, d)
 		}
 	}
 	d.Unencoded = len(d.Contents) > 0

@@ -116,7 +116,7 @@ func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.D
 
 // register notifies an event's wedding that the event is sent again. It returns submit.ErrSuperseded if later events replace it.
 func (s *Service) register(ctx context.Context, ev *event.Event, r keeper.Routed, how keeper.Resend) error {
-	if s.Weddings.Resend(ctx, ev, r, how) {
+	if s.Weddings.Intake().Resend(ctx, ev, r, how) {
 		return submit.ErrSuperseded
 	}
 	return ctx.Err()

@@ -167,7 +167,7 @@ func (s *Service) skip(ctx context.Context, e event.QueueEntry, cause error) err
 	if !errors.Is(cause, submit.ErrSuperseded) {
 		reason = routing.Reason(cause)
 	}
-	if err := s.Weddings.Failed(ctx, e.Delivery, event.Skipped, reason); err != nil {
+	if err := s.Weddings.Reporter().Failed(ctx, e.Delivery, event.Skipped, reason); err != nil {
 		return err
 	}
 	b := s.Writer.NewBatch(nil)

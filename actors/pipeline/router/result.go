@@ -38,7 +38,7 @@ func (res *Result) LeaveOut(done func(*event.Delivery) bool) {
 
 // NeedsMerge reports whether the event's wedding must learn of the event or its deliveries.
 func (res *Result) NeedsMerge() bool {
-	return res.statement != nil && res.router.Weddings.Needed(res.statement, res.routed)
+	return res.statement != nil && res.router.Weddings.Intake().Needed(res.statement, res.routed)
 }
 
 // Size returns the result's amount of work, in deliveries.
@@ -51,7 +51,7 @@ func (res *Result) Size() int {
 
 // NeedsOrder reports whether the event must be merged after the earlier events of its channel.
 func (res *Result) NeedsOrder() bool {
-	return res.statement != nil && res.router.Weddings.InvolvesStranger(res.statement)
+	return res.statement != nil && res.router.Weddings.Intake().InvolvesStranger(res.statement)
 }
 
 // Merge adds an event and its deliveries to the wedding. The results belong to its copies. It may be repeated.
@@ -59,7 +59,7 @@ func (rt *Router) Merge(ctx context.Context, results ...*Result) error {
 	copies := collect.Map(collect.Filter(results, (*Result).NeedsMerge), func(res *Result) keeper.Routing {
 		return keeper.Routing{Event: res.Event, Statement: res.statement, Routed: res.routed, Queued: res.Queued}
 	})
-	if err := rt.Weddings.Route(ctx, copies); err != nil {
+	if err := rt.Weddings.Intake().Route(ctx, copies); err != nil {
 		return err
 	}
 	for _, r := range copies {

@@ -44,7 +44,7 @@ type part struct {
 	dismissed bool             // there is no message content, because its reader has since been removed or its wedding deleted
 }
 
-// contentSource is keeper.Service.BeginMessage or an equivalent.
+// contentSource is keeper.Reporter.BeginMessage or an equivalent.
 type contentSource func(context.Context, *event.Delivery, event.Content, messaging.PendingMessage) (*keeper.MessageContent, error)
 
 // errUseStored means that a message cannot be written again, and has a body from an earlier time.

@@ -49,7 +49,7 @@ func (c *Composer) Screen(ctx context.Context, d *event.Delivery) (*event.Delive
 	if d.EventType == event.TypeAddressCode {
 		return d, nil
 	}
-	refusing, others, reason, err := c.Weddings.Refusals(ctx, d)
+	refusing, others, reason, err := c.Weddings.AddressBook().Refusals(ctx, d)
 	switch {
 	case err == nil && len(refusing) == 0:
 		return d, nil

@@ -66,28 +66,28 @@ func (c *Composer) Begin(ctx context.Context, a Attempt) (Message, error) {
 	d := a.Delivery
 	skip := Message{Ending: EndingOf(d, submit.ErrSuperseded)}
 	if a.Outdated {
-		return skip, c.Weddings.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
+		return skip, c.Weddings.Reporter().Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
 	}
 	if !IsPendingMessage(d) {
-		if superseded, err := c.Weddings.Begin(ctx, d); superseded || err != nil {
+		if superseded, err := c.Weddings.Reporter().Begin(ctx, d); superseded || err != nil {
 			return skip, err
 		}
 	}
-	m, err := c.write(ctx, a, c.Weddings.BeginMessage)
+	m, err := c.write(ctx, a, c.Weddings.Reporter().BeginMessage)
 	switch {
 	case err == nil && m.stored && IsPendingMessage(d):
-		if superseded, err := c.Weddings.Begin(ctx, m.Delivery); superseded || err != nil {
+		if superseded, err := c.Weddings.Reporter().Begin(ctx, m.Delivery); superseded || err != nil {
 			return skip, err
 		}
 		return m, nil
 	case err == nil, ctx.Err() != nil:
 		return m, err
 	case keeper.IsTransient(err):
-		return Message{Postponed: true}, c.Weddings.Refused(ctx, d)
+		return Message{Postponed: true}, c.Weddings.Reporter().Refused(ctx, d)
 	case errors.Is(err, submit.ErrSuperseded):
-		return skip, c.Weddings.Release(ctx, d, m.Told.Covered)
+		return skip, c.Weddings.Reporter().Release(ctx, d, m.Told.Covered)
 	}
-	return Message{Ending: EndingOf(d, err)}, c.Weddings.Refused(ctx, d)
+	return Message{Ending: EndingOf(d, err)}, c.Weddings.Reporter().Refused(ctx, d)
 }
 
 // EndingOf returns the result of a delivery whose message could not be written.
@@ -116,7 +116,7 @@ func onlyFacts(d *event.Delivery) bool {
 //
 // Render returns submit.ErrSuperseded if there is nothing to say, and an *origin.RefusalError if the recipient must not get it.
 func (c *Composer) Render(ctx context.Context, d *event.Delivery) error {
-	m, err := c.write(ctx, Attempt{Delivery: d}, c.Weddings.PreviewMessage)
+	m, err := c.write(ctx, Attempt{Delivery: d}, c.Weddings.Reporter().PreviewMessage)
 	if err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ func (c *Composer) Preview(w *wedding.Wedding, r keeper.Routed, events []*event.
 	if !w.Admits(pending.Owner) { // a wedding that one event describes may have no participants
 		pending.Owner = nil
 	}
-	s.message = c.Weddings.MessageFrom(w, r.Delivery, r.Delivery.Contents[0], pending)
+	s.message = c.Weddings.Reporter().MessageFrom(w, r.Delivery, r.Delivery.Contents[0], pending)
 	if s.message == nil || s.message.Skip != "" {
 		return events
 	}

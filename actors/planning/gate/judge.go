@@ -65,7 +65,7 @@ func statusOf(entry *wedding.Entry) string {
 func (g *Gate) consult(ctx context.Context, v *verdict, ev *event.Event, batch []*event.Event) *verdict {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	w, err := g.Weddings.Saved(ctx, v.statement)
+	w, err := g.Weddings.Screener().Saved(ctx, v.statement)
 	if err != nil {
 		return v
 	}
@@ -73,7 +73,7 @@ func (g *Gate) consult(ctx context.Context, v *verdict, ev *event.Event, batch [
 	if !first.intervenes() && ev.Type != event.TypeWeddingDateChanged {
 		return first
 	}
-	if w, err = g.Weddings.Latest(ctx, ev, v.statement, batch); err != nil {
+	if w, err = g.Weddings.Screener().Latest(ctx, ev, v.statement, batch); err != nil {
 		return first
 	}
 	return g.compare(ctx, *v, ev, w)

@@ -18,9 +18,9 @@ func (p *preparation) relinker(w *wedding.Wedding, key string) func(context.Cont
 		defer cancel()
 		return refusedAsUnlinked(p.patiently(ctx, "linking a wedding to its record", func(ctx context.Context) error {
 			if w == nil {
-				return p.CheckRecordFree(ctx, key, p.in.ID, id)
+				return p.RecordLinks().CheckFree(ctx, key, p.in.ID, id)
 			}
-			return p.StoreLink(ctx, w, keeper.LinkRecord{Integration: p.in.ID, Record: id, Implied: true, Replaces: new(w.Records[p.in.ID])})
+			return p.RecordLinks().Store(ctx, w, keeper.LinkRecord{Integration: p.in.ID, Record: id, Implied: true, Replaces: new(w.Records[p.in.ID])})
 		}))
 	}
 }

@@ -32,7 +32,7 @@ func (p *preparation) link(ctx context.Context, w *wedding.Wedding) error {
 		}
 		p.attempt.wedding.Delivery, p.attempt.wedding.Relink = p.delivery, p.relinker(w, key)
 	}
-	err := refusedAsUnlinked(p.CheckRecordFree(ctx, key, p.in.ID, id))
+	err := refusedAsUnlinked(p.RecordLinks().CheckFree(ctx, key, p.in.ID, id))
 	switch {
 	case id == "":
 		err = record.ErrNotLinked
@@ -83,7 +83,7 @@ func (p *preparation) candidate(w *wedding.Wedding, link *record.Link) (id strin
 // weddings, so a booking must then be on the wedding's day, and any other record needs the wedding to be the only one.
 func (p *preparation) claim(ctx context.Context, w *wedding.Wedding, id string) error {
 	store := func(ctx context.Context) error {
-		return refusedAsUnlinked(p.StoreLink(ctx, w, keeper.LinkRecord{Integration: p.in.ID, Record: id, Implied: true}))
+		return refusedAsUnlinked(p.RecordLinks().Store(ctx, w, keeper.LinkRecord{Integration: p.in.ID, Record: id, Implied: true}))
 	}
 	owner := facts.Owner(p.in.Principal())
 	if len(owner) == 0 || owner.Couple() != "" || p.named() != "" {

@@ -158,7 +158,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 	request := recordsync.Request{
 		Format: a.Format(), Owner: owner, Rewritten: p.Registry.RewrittenFields(p.in, slices.Concat(role.Channels, w.Channels)),
 		Route: func(announcement facts.Announcement) json.RawMessage {
-			match, ev := p.MatchFor(w, role, p.address(), announcement)
+			match, ev := p.Policy().MatchFor(w, role, p.address(), announcement)
 			if ev, err := match.Event(ev); ev != nil && err == nil {
 				return ev.Payload
 			}

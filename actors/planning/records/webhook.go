@@ -90,7 +90,7 @@ func (s *Service) canRead(w *wedding.Wedding, integration string, change record.
 // bookedWedding returns the wedding of a booking, if any, and names it in the message. It reports false if the integration is not
 // meant for that booking. configured is the record in its settings.
 func (s *Service) bookedWedding(ctx context.Context, in *event.Integration, m *event.Message, id, configured string) (*wedding.Wedding, bool, error) {
-	linked, err := s.LinkedTo(ctx, in.ID, id)
+	linked, err := s.RecordLinks().LinkedTo(ctx, in.ID, id)
 	if err != nil {
 		return nil, false, err
 	}

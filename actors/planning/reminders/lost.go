@@ -24,7 +24,7 @@ func (d *Dispatcher) Identify(ctx context.Context, dl *event.Delivery, ev *event
 		return false, err
 	}
 	dl.Kind = origin.NoticeKind(ev)
-	addresses := append(d.Weddings.DefaultRecipients(dl.Integration), claimed, address.Key(claimed))
+	addresses := append(d.Weddings.AddressBook().DefaultRecipients(dl.Integration), claimed, address.Key(claimed))
 	if w != nil {
 		dl.Agency = w.Agency
 		for _, r := range w.Recipients {

@@ -48,7 +48,7 @@ func (m *message) toPerson() bool { return m.Summary != nil }
 func (d *Dispatcher) messageOf(w *wedding.Wedding, n messaging.Notice) *message {
 	m := &message{Message: w.Messenger().Message(n, d.Now())}
 	for _, role := range m.Roles {
-		if m.match, m.matched = d.Weddings.MatchFor(w, role, n.To, m.Announcement); m.matched != nil {
+		if m.match, m.matched = d.Weddings.Policy().MatchFor(w, role, n.To, m.Announcement); m.matched != nil {
 			return m
 		}
 	}
@@ -88,7 +88,7 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n messagin
 			}
 		}
 		dropped := &event.Delivery{ID: noticeID(w, n), Integration: n.To.Integration, Recipient: n.To.To, Contents: contents}
-		return d.Weddings.Failed(ctx, dropped, event.Skipped, routing.ReasonNoMapping)
+		return d.Weddings.Reporter().Failed(ctx, dropped, event.Skipped, routing.ReasonNoMapping)
 	}
 	ev, err := d.appendEvent(ctx, w, n, m)
 	if err != nil {
@@ -187,7 +187,7 @@ func (d *Dispatcher) commit(ctx context.Context, ev *event.Event, dl *event.Deli
 		return failure
 	case errors.Is(failure, contract.ErrUnsupported):
 		b.End(dl, event.Skipped, event.ReasonUnsupported, ev.AcceptedAt)
-		if err := d.Weddings.Failed(ctx, dl, event.Skipped, event.ReasonUnsupported); err != nil {
+		if err := d.Weddings.Reporter().Failed(ctx, dl, event.Skipped, event.ReasonUnsupported); err != nil {
 			return err
 		}
 	default:

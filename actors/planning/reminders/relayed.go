@@ -20,7 +20,7 @@ const (
 // Relayed returns the updates that bring an event's change to recipients whom it was not routed to. The deliveries have only
 // the fields that identify them. One without an ID is due, but has not been created yet.
 func (d *Dispatcher) Relayed(ctx context.Context, ev *event.Event) (updates []*event.Delivery, err error) {
-	w, err := d.Weddings.PreviewApplied(ctx, ev)
+	w, err := d.Weddings.Previewer().Applied(ctx, ev)
 	if w == nil || err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ func (d *Dispatcher) disagrees(e *wedding.Entry) bool {
 	if len(e.Owners) > 0 && d.Weddings.NeedsRefresh(e) {
 		return true
 	}
-	return d.followsWays(e) && e.Ways != d.Weddings.Ways(e)
+	return d.followsWays(e) && e.Ways != d.Weddings.Directory().Ways(e)
 }
 
 // Compared returns how often this node has compared a wedding with the configuration.
@@ -68,7 +68,7 @@ func (d *Dispatcher) followsWays(e *wedding.Entry) bool {
 	case e.Private != "", len(e.Owners) == 0:
 		return false
 	}
-	return slices.ContainsFunc(e.Owners, d.Weddings.HasCalendar) || d.Weddings.ReportsStates(e.Agency, e.ID)
+	return slices.ContainsFunc(e.Owners, d.Weddings.Policy().HasCalendar) || d.Weddings.ReportsStates(e.Agency, e.ID)
 }
 
 // followsConfiguration reports whether a change of the configuration can make a wedding due.

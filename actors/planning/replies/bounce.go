@@ -20,7 +20,7 @@ func (s *Service) bounce(ctx context.Context, in *event.Integration, to string) 
 	if err != nil || len(memberships) == 0 {
 		return err
 	}
-	if err := s.Weddings.Suppressions.Add(ctx, s.Weddings.SuppressionAddress(in, to), event.ReasonBounced); err != nil {
+	if err := s.Weddings.Suppressions.Add(ctx, s.Weddings.AddressBook().SuppressionAddress(in, to), event.ReasonBounced); err != nil {
 		return err
 	}
 	for _, at := range memberships {
@@ -34,17 +34,17 @@ func (s *Service) bounce(ctx context.Context, in *event.Integration, to string) 
 // isRecipient reports whether a complaint can be from its address. The reference of a mail to an integration's default
 // recipients does not name them, and whoever has that mail could complain in anyone's name.
 func (s *Service) isRecipient(complaint *contract.Signal) bool {
-	return !complaint.Unverified || slices.ContainsFunc(s.Weddings.SuppressionAddresses(&event.Delivery{Integration: complaint.Reference.Integration}), func(c suppression.Address) bool {
+	return !complaint.Unverified || slices.ContainsFunc(s.Weddings.AddressBook().SuppressionAddresses(&event.Delivery{Integration: complaint.Reference.Integration}), func(c suppression.Address) bool {
 		return address.Same(c.To, complaint.Address)
 	})
 }
 
 func (s *Service) complain(ctx context.Context, receiver *event.Integration, ref *contract.Reference) error {
 	sender, ok := s.Registry.Lookup(ref.Integration)
-	if !ok || !s.Weddings.Vouches(receiver, &sender.Integration) || len(ref.Events) == 0 {
+	if !ok || !s.Weddings.AddressBook().Vouches(receiver, &sender.Integration) || len(ref.Events) == 0 {
 		return nil
 	}
-	c := s.Weddings.SuppressionAddress(&sender.Integration, ref.Recipient)
+	c := s.Weddings.AddressBook().SuppressionAddress(&sender.Integration, ref.Recipient)
 	if err := s.Weddings.Suppressions.Add(ctx, c, event.ReasonComplained); err != nil {
 		return err
 	}

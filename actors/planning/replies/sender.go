@@ -78,7 +78,7 @@ func (s *sender) is(contact string) bool {
 // hears reports whether the receiver may speak for an integration.
 func (s *sender) hears(integration string) bool {
 	entry, ok := s.Registry.Lookup(integration)
-	return ok && s.Weddings.Vouches(s.receiver, &entry.Integration)
+	return ok && s.Weddings.AddressBook().Vouches(s.receiver, &entry.Integration)
 }
 
 // uses reports whether a method reaches the sender.
@@ -226,6 +226,6 @@ func (s *sender) membershipsAt(ctx context.Context, e *wedding.Entry) ([]members
 // inUnknownChannel reports whether the receiver's own channel may be the one in which the reply was written. Slack
 // reports a channel's ID, but an integration may know only its name, or nothing.
 func (s *sender) inUnknownChannel() (own string, ok bool) {
-	own = s.Weddings.ContactAt(s.receiver, tracking.Address{})
+	own = s.Weddings.AddressBook().ContactAt(s.receiver, tracking.Address{})
 	return own, contract.ReachOf(s.receiver.Category).Address == event.AddressChannel && (own == "" || own[0] == '#')
 }

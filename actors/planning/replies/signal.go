@@ -51,7 +51,7 @@ func (s *Service) apply(ctx context.Context, in *event.Integration, signal *cont
 func (s *Service) updateSuppression(ctx context.Context, in *event.Integration, signal *contract.Signal) (err error) {
 	written := slices.Contains([]contract.SignalKind{contract.SignalReply, contract.SignalButton, contract.SignalCalendar}, signal.Kind)
 	for _, spelling := range spellings(signal.Address) {
-		switch c := s.Weddings.SuppressionAddress(in, spelling); {
+		switch c := s.Weddings.AddressBook().SuppressionAddress(in, spelling); {
 		case signal.Kind == contract.SignalOptOut:
 			err = errors.Join(err, s.Weddings.Suppressions.Add(ctx, c, event.ReasonOptedOut))
 		case signal.Kind == contract.SignalOptIn:
@@ -92,7 +92,7 @@ type way struct {
 func (s *Service) ways(w *wedding.Wedding, receiver *event.Integration) (all []way) {
 	for _, row := range w.Rows(s.Weddings.Directory()) {
 		for _, m := range row.Methods {
-			if sender, ok := s.Registry.Lookup(m.Integration); ok && row.Person != "" && s.Weddings.Vouches(receiver, &sender.Integration) {
+			if sender, ok := s.Registry.Lookup(m.Integration); ok && row.Person != "" && s.Weddings.AddressBook().Vouches(receiver, &sender.Integration) {
 				all = append(all, way{row.Person, m})
 			}
 		}

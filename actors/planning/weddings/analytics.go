@@ -77,7 +77,7 @@ func (c *Client) forAnalytics(ctx context.Context, scan storedScan, found func(*
 		}
 		w.StoredAs(key)
 		w.Recover(gaps)
-		w.SetPolicy(c.s)
+		w.SetPolicy(c.s.Policy())
 		c.s.ShowRoles(w)
 		v := w.Outline()
 		out := analytics.Wedding{

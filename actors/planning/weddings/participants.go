@@ -91,7 +91,7 @@ func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *team.Part
 		if !ok || m.Integration != old.Integration || !corrected {
 			continue
 		}
-		if err := c.s.Suppressions.Reenter(ctx, event.AgencyOf(p.Owner), c.s.SuppressionAddress(&entry.Integration, contact)); err != nil {
+		if err := c.s.Suppressions.Reenter(ctx, event.AgencyOf(p.Owner), c.s.AddressBook().SuppressionAddress(&entry.Integration, contact)); err != nil {
 			return err
 		}
 		cmd := &keeper.Readdress{Participant: p.ID, Right: m.Address}

@@ -77,7 +77,7 @@ func (c *Client) AwaitEarlierEdits(ctx context.Context, w *wedding.Wedding) erro
 // PreviewPatch applies the events of a [Client.Patch] to w, which is the caller's copy of the wedding, and returns the
 // deliveries that the current mappings would send. It publishes and stores nothing.
 func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channels []string) (all []keeper.Notification) {
-	return c.s.PreviewPatch(w, events, channels)
+	return c.s.Previewer().Patch(w, events, channels)
 }
 
 // AwaitAccepted returns when the events that the log has now are routed, whichever their channels.

@@ -21,5 +21,5 @@ func (c *Client) LinkRecord(ctx context.Context, w *wedding.Wedding, integration
 	if id != "" && !regexp.MustCompile(m.Link.Pattern).MatchString(id) {
 		return &event.FieldError{Field: "id", Reason: fmt.Sprintf("%.60q is not a valid %s; it looks like %s", id, m.Link.Label, m.Link.Example)}
 	}
-	return c.s.StoreLink(ctx, w, keeper.LinkRecord{Integration: integration, Record: id})
+	return c.s.RecordLinks().Store(ctx, w, keeper.LinkRecord{Integration: integration, Record: id})
 }

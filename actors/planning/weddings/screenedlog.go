@@ -59,7 +59,7 @@ func (l ScreenedLog) AppendAll(ctx context.Context, events []*event.Event) ([]jo
 
 func (l ScreenedLog) screen(ctx context.Context, ev *event.Event) (proposal *event.Event) {
 	submitted := *ev
-	proposal = l.s.Screen(ctx, ev)
+	proposal = l.s.Screener().Screen(ctx, ev)
 	ev.KeepSubmission(&submitted)
 	return proposal
 }

@@ -35,7 +35,7 @@ func (c *Client) MarkVerified(ctx context.Context, integration, address string) 
 	if !ok {
 		return nil
 	}
-	return c.s.Suppressions.Remove(ctx, c.s.SuppressionAddress(&entry.Integration, address))
+	return c.s.Suppressions.Remove(ctx, c.s.AddressBook().SuppressionAddress(&entry.Integration, address))
 }
 
 // Reconsider makes a wedding schedule its reminders again, after an address has been suppressed.
@@ -50,7 +50,7 @@ func (c *Client) SetSubscribed(ctx context.Context, m tracking.Method, subscribe
 	if !ok {
 		return nil
 	}
-	to := c.s.SuppressionAddress(&entry.Integration, m.Contact)
+	to := c.s.AddressBook().SuppressionAddress(&entry.Integration, m.Contact)
 	if !subscribed {
 		return c.s.Suppressions.Add(ctx, to.ForAgency(c.agency), event.ReasonUnsubscribed)
 	}

@@ -75,7 +75,7 @@ func (w *Writer) Store(ctx context.Context, b *Batch) error {
 
 // AddDeadLetter stores a dead letter. It first notifies the delivery's wedding, because a replay asks that wedding.
 func (w *Writer) AddDeadLetter(ctx context.Context, letter *event.DeadLetter) error {
-	if err := w.Weddings.Failed(ctx, &letter.Delivery, event.Dead, letter.Reason); err != nil {
+	if err := w.Weddings.Reporter().Failed(ctx, &letter.Delivery, event.Dead, letter.Reason); err != nil {
 		return err
 	}
 	return w.Shares.AddDeadLetter(ctx, letter)

@@ -72,7 +72,7 @@ type Rights interface {
 	Recheck(ctx context.Context, d *event.Delivery) (*event.Delivery, *compose.Ending, error)
 }
 
-// Weddings is asked before each attempt. *keeper.Service implements it, and documents the methods.
+// Weddings is asked before each attempt. keeper.Reporter implements it, and documents the methods.
 type Weddings interface {
 	Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error)
 	Delivered(ctx context.Context, d *event.Delivery, left []string, told keeper.Told) (*keeper.Unsaved, error)

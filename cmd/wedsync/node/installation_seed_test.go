@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
@@ -190,13 +191,10 @@ type teamModel struct {
 func (in *installation) modelOfTeam(model []byte, n int) teamModel {
 	var w wedding.Wedding
 	in.must(event.Decode(bytes.ReplaceAll(model, []byte(teamMark(0)), []byte(teamMark(n))), &w))
-	keeper := in.System.Weddings().Directory().(interface {
-		wedding.Policy
-		Ways(*wedding.Entry) string
-	})
-	w.SetPolicy(keeper)
+	dir := in.System.Weddings().Directory().(*keeper.Directory)
+	w.SetPolicy(dir.Policy())
 	w.Refresh(time.Now())
-	w.Ways = keeper.Ways(w.Entry())
+	w.Ways = dir.Ways(w.Entry())
 	entry, err1 := event.Encode(w.Entry())
 	facts, err2 := event.Encode(map[string]any{"facts": w.Facts, "history": w.History, "sheets": w.Sheets})
 	w.Facts, w.History, w.Sheets = nil, nil, nil
