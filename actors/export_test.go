@@ -69,6 +69,3 @@ func (s *System) RewriteCommands(rewrite func(keeper.Command) (keeper.Command, e
 func (s *System) AskWedding(ctx context.Context, id string, c keeper.Command) (keeper.Result, error) {
 	return s.weddingActors.Ask(ctx, id, keeper.Request{Command: c})
 }
-
-// Compared returns how often the node has compared a wedding with the configuration.
-func (s *System) Compared() int64 { return s.reminders.Compared() }

@@ -118,7 +118,6 @@ func (s *System) Stop(ctx context.Context) error {
 	s.workers.Cancel()
 	s.workers.Finish(ctx)
 	s.accounts.Flush(ctx)
-	s.reminders.Flush(ctx)
 	s.runtime.Stop(s.host)
 	s.runtime.Close()
 	return err

@@ -66,8 +66,7 @@ func (as *Agencies) subjectOf(ev *event.Event) subject {
 	return s
 }
 
-// OfWeddingOn returns the agency of the wedding that a channel names, or "". Of all that decides the channel's matches,
-// only this is not in [Registry.Fingerprint].
+// OfWeddingOn returns the agency of the wedding that a channel names, or "".
 func (as *Agencies) OfWeddingOn(channel string) string {
 	return as.subjectOf(&event.Event{Channel: channel, Payload: []byte(`{}`)}).weddingAgency
 }

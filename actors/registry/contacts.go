@@ -41,7 +41,6 @@ type Contact struct {
 	UnusedSince time.Time `json:"unusedSince,omitzero"` // when such a contact was first found without a wedding
 
 	Revision uint64 `json:"-"` // 0 if not stored yet
-	digest   uint64 // of the stored record; see digestOf
 }
 
 // ContactLink connects a contact to one of its owner's integrations.
@@ -118,7 +117,7 @@ func decodeContact(id string, change stream.Change) (*Contact, error) {
 	if change.Deleted {
 		return nil, nil
 	}
-	c := &Contact{Revision: change.Revision, digest: digestOf(id, change.Data)}
+	c := &Contact{Revision: change.Revision}
 	if err := decodeRecord(change.Data, c, &c.V); err != nil {
 		return nil, err
 	}

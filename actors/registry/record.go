@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 )
 
 // Key prefixes in the buckets, each followed by an ID. The index ignores keys with other prefixes.
@@ -53,7 +54,7 @@ func decodeRoute(id string, data []byte, revision uint64) (*route, error) {
 	m.Revision = revision
 	r, err := newRoute(m)
 	if err == nil {
-		r.digest = digestOf(id, data)
+		r.digest = shorthash.Number(id, string(data))
 	}
 	return r, err
 }

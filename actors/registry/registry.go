@@ -119,8 +119,7 @@ type Registry struct {
 	watches  sync.WaitGroup
 	weddings atomic.Pointer[Weddings]
 
-	// mu also guards these three.
-	fingerprint fingerprint
+	// mu also guards these two.
 	remapped    chan struct{}      // like changed, for the mappings, the settings and the contacts' roles
 	subscribers []*func(id string) // copied on write, so that it can be iterated without the lock
 
@@ -151,7 +150,6 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	r.Settings = &SettingsStore{r: r}
 	r.grants = &grantStore{r: r, renewing: semaphore.NewWeighted(math.MaxInt64)}
 	r.index.stored, r.index.tokenSourceOf = r.Settings.Stored, r.grants.tokenSource
-	r.fingerprint = newFingerprint(&config)
 	r.Settings.set("", Stored{})
 	for name, bucket := range map[string]Bucket{configBucket: config.Store.Config, secretsBucket: config.Store.Secrets} {
 		watch := config.Jobs.Watch(name+"-watch", func(ctx context.Context, ready func()) error {

@@ -55,7 +55,6 @@ type Stored struct {
 	Layouts     []Layout `json:"layouts,omitempty"`     // newest first
 
 	revision uint64
-	digest   uint64   // see digestOf
 	merged   Settings // with Config.Fixed or, for an agency, with the installation's
 }
 

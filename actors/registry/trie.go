@@ -17,7 +17,7 @@ type route struct {
 	rules       []*rules            // one for each target; nil for a target without rules
 	agency      string              // see spanningAgency
 	loadRun     string              // the load test that its ID or its pattern names, if any
-	digest      uint64              // of the stored mapping; see digestOf
+	digest      uint64              // of the stored mapping; see Basis
 	implies     bool                // see impliesTypes
 }
 

@@ -33,10 +33,9 @@ func (r *Registry) updateIndex(bucket string, c stream.Change, apply func() bool
 	defer r.mu.Unlock()
 	r.index.book(r.index.integrations[id].charge(), -1)
 	r.noteProblem(key, c.Revision, err)
-	role, digest := r.index.roleAt(c.Key), r.digest(key)
+	role, existed := r.index.roleAt(c.Key), r.revision(key) != 0
 	changed := err == nil && apply()
-	r.fingerprint.replace(digest, r.digest(key))
-	if changed && digest != 0 && bucket == configBucket {
+	if changed && existed && bucket == configBucket {
 		r.Basis.noteReplaced(c.Key)
 	}
 	r.index.book(r.index.integrations[id].charge(), 1)
@@ -126,7 +125,6 @@ func (r *Registry) decodeChange(bucket string, c stream.Change) (apply func() bo
 	if name, agency, _ := strings.Cut(c.Key, "."); name == settingsKey && bucket == configBucket {
 		s := &Stored{}
 		if !c.Deleted {
-			s.digest = digestOf(c.Key, c.Data)
 			s.revision, err = c.Revision, decodeRecord(c.Data, s, &s.V)
 		}
 		return func() bool { return r.Settings.set(agency, *s) }, "", err

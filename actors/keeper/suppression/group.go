@@ -8,7 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/actors/internal/shorthash"
 )
 
 // Entries are stored in groups, one key of the "config" bucket each. The addresses of the installation's accounts are
@@ -27,14 +26,6 @@ type entry struct {
 
 // group holds entries by the hash of the address, a slash and the kind of method.
 type group map[string]entry
-
-// digest returns a hash of the entries and their reasons, given the group's key. It is 0 for an empty group.
-func (g group) digest(name string) (sum uint64) {
-	for key, e := range g {
-		sum += shorthash.Number(name, key, e.Reason)
-	}
-	return sum
-}
 
 // expendable returns the key of the oldest bounce or, if there is none, of the oldest entry.
 func (g group) expendable() string {

@@ -23,7 +23,6 @@ type List struct {
 
 	mu       sync.RWMutex
 	groups   map[string]group
-	digest   uint64        // the sum of the groups' digests
 	revision uint64        // of the latest change
 	changed  chan struct{} // closed by the next change
 }
@@ -51,18 +50,10 @@ func (l *List) Changed() <-chan struct{} {
 	return l.changed
 }
 
-// Fingerprint returns a hash of the listed addresses and their reasons, and the revision of the latest change.
-func (l *List) Fingerprint() (hash, revision uint64) {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.digest, l.revision
-}
-
 func (l *List) apply(c stream.Change) {
 	g := l.decode(c.Value)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.digest += g.digest(c.Key) - l.groups[c.Key].digest(c.Key)
 	l.groups[c.Key] = g
 	if len(g) == 0 {
 		delete(l.groups, c.Key)

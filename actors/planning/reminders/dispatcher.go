@@ -5,13 +5,14 @@
 // the weddings on the shards that it owns. A notice stays in its wedding until it has been sent, and its IDs
 // derive from the notice, so the log discards most repeats after a crash.
 //
-// [Dispatcher.Run] starts one goroutine for each wedding that it is visiting, one that follows the configuration and one
-// that stores which weddings agree with it. It waits for them.
+// [Dispatcher.Run] starts one goroutine for each wedding that it is visiting, and one that follows the configuration.
+// It waits for them.
 package reminders
 
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -67,15 +68,14 @@ type Dispatcher struct {
 	schedule *schedule
 	metrics  metrics
 
-	indexLoaded atomic.Bool
-	build       uint64 // see buildHash
-	verified    verifiedSet
-	compared    atomic.Int64
+	// agreed has the inputsOf each wedding that has agreed with the configuration since the last search began, by its key. It is
+	// nil before the first search.
+	agreed atomic.Pointer[sync.Map]
 }
 
 // New returns a Dispatcher. It must be called before the index of weddings is loaded.
 func New(cfg Config) *Dispatcher {
-	d := &Dispatcher{Config: cfg, metrics: newMetrics(cfg.Metrics), build: buildHash()}
+	d := &Dispatcher{Config: cfg, metrics: newMetrics(cfg.Metrics)}
 	d.schedule = newSchedule(cfg.Journal.Shards(), cfg.Journal.ShardOf, cfg.Weddings.Index.At, d.needsScheduling, cfg.Now)
 	cfg.Weddings.Index.Changed = d.schedule.changed
 	return d
@@ -105,10 +105,6 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	visits.Go(func() error {
 		defer ways.End()
 		d.followWays(ctx, ways)
-		return nil
-	})
-	visits.Go(func() error {
-		d.keepSaved(ctx)
 		return nil
 	})
 	finished, running, plans, early := make(chan struct{}, concurrency), 0, 0, 0

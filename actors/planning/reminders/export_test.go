@@ -13,7 +13,6 @@ type Schedule = schedule
 var (
 	NewSchedule    = newSchedule
 	ConfirmationOf = confirmationOf
-	ProgramHash    = programHash
 )
 
 const (

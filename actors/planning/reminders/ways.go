@@ -3,8 +3,11 @@ package reminders
 import (
 	"context"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/backoff"
@@ -21,23 +24,32 @@ const (
 
 // outdated reports whether an upcoming wedding disagrees with the configuration. A past wedding keeps the ways and the roles that it had.
 func (d *Dispatcher) outdated(e *wedding.Entry) bool {
-	if !d.indexLoaded.Load() { // comparing every wedding would delay the node's start, so followWays does it afterwards
+	agreed := d.agreed.Load()
+	if agreed == nil { // comparing every wedding would delay the node's start, so followWays does it afterwards
 		return false
 	}
 	if !d.mayBeOutdated(e) {
 		return false
 	}
-	config, member := d.configuration(), d.memberOf(e)
-	if d.verified.has(config.fingerprint, member) {
+	inputs := d.inputsOf(e)
+	if last, _ := agreed.Load(e.Key); last == inputs { // most changes of a wedding, such as an answer, need no comparison
 		return false
 	}
 	if d.disagrees(e) {
 		return true
 	}
-	if d.configuration() == config && d.memberOf(e) == member { // otherwise the comparison may have read parts of two states
-		d.verified.add(config.fingerprint, member)
-	}
+	agreed.Store(e.Key, inputs)
 	return false
+}
+
+// inputsOf hashes what disagrees reads from the index. A channel can name another wedding, whose agency decides
+// whom the channel reaches.
+func (d *Dispatcher) inputsOf(e *wedding.Entry) uint64 {
+	texts := []string{e.ID, e.Agency, e.Private, e.Ways, e.ContactRoles, strings.Join(e.Owners, "\n")}
+	for _, channel := range e.Channels {
+		texts = append(texts, channel, d.Registry.Agencies.OfWeddingOn(channel))
+	}
+	return shorthash.Number(texts...)
 }
 
 // mayBeOutdated reports whether a wedding is still to come, and has participants or keeps anybody up to date.
@@ -47,17 +59,13 @@ func (d *Dispatcher) mayBeOutdated(e *wedding.Entry) bool {
 }
 
 // disagrees reports whether the roles in a wedding's contacts, or the ways to reach its participants, have changed since it last
-// compared them. Its result is cached, so memberOf and configuration must cover all that it reads.
+// compared them.
 func (d *Dispatcher) disagrees(e *wedding.Entry) bool {
-	d.compared.Add(1)
 	if len(e.Owners) > 0 && d.Weddings.NeedsRefresh(e) {
 		return true
 	}
 	return d.followsWays(e) && e.Ways != d.Weddings.Directory().Ways(e)
 }
-
-// Compared returns how often this node has compared a wedding with the configuration.
-func (d *Dispatcher) Compared() int64 { return d.compared.Load() }
 
 // followsWays reports whether a wedding keeps anybody up to date, or must begin to because a participant has connected a calendar
 // or a product has asked for the participants' reported states.
@@ -87,14 +95,11 @@ func (d *Dispatcher) followWays(ctx context.Context, loop *clock.Loop) {
 	if d.Weddings.Index.AwaitLoaded(ctx) != nil {
 		return
 	}
-	if err := d.verified.load(ctx, d.Seen()); err != nil && ctx.Err() == nil {
-		d.Log.Warn().Err(err).Msg("cannot read which weddings agree with the configuration; comparing all upcoming weddings")
-	}
-	d.indexLoaded.Store(true)
 	edited := make(chan struct{}, 1)
 	defer d.Registry.Subscribe(func(string) { waits.Signal(edited) })()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Suppressions.Changed(), time.Now()
+		d.agreed.Store(&sync.Map{})
 		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: d.followsConfiguration}) {
 			if ctx.Err() != nil {
 				return

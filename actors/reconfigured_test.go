@@ -13,19 +13,16 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const (
 	floristWeddings = 3
 	otherWeddings   = 2
-	verifiedKey     = "verified-weddings"
 )
 
-// newVerified returns a restarted node that has stored that its weddings agree with the configuration. It also returns the
+// newCompared returns a restarted node whose weddings agree with the configuration. It also returns the
 // florist's weddings. No mapping leads to her address.
-func newVerified(t *testing.T) (*chasing, []string) {
+func newCompared(t *testing.T) (*chasing, []string) {
 	t.Helper()
 	c := newChasing(t, messaging.Reminders{})
 	c.route("mail", "supplier:elsewhere", event.Target{})
@@ -49,13 +46,6 @@ func (c *chasing) restartAfter(change func()) {
 }
 
 func (c *chasing) mapFlorist() { c.route("mail", "supplier:dashboard:{supplierId}", event.Target{}) }
-
-func (c *chasing) seenBucket() *buckets.Bucket {
-	c.t.Helper()
-	seen, err := c.journal.KV(c.t.Context(), "seen")
-	c.check(err)
-	return seen
-}
 
 // notedConfiguration returns the ways and the roles that each wedding has noted, by its ID.
 func (c *chasing) notedConfiguration() map[string]string {
@@ -83,29 +73,6 @@ func (c *chasing) wantFloristsChanged(before map[string]string) {
 	}
 }
 
-func TestStartComparesNoWeddingIfNothingHasChanged(t *testing.T) {
-	t.Parallel()
-	c, _ := newVerified(t)
-	for range 2 {
-		c.restartAfter(func() {})
-		if got := c.Compared(); got != 0 {
-			t.Errorf("the node has compared %d weddings, want 0", got)
-		}
-	}
-}
-
-func TestStartComparesAllWeddingsWithoutAUsableRecord(t *testing.T) {
-	t.Parallel()
-	c, _ := newVerified(t)
-	c.restartAfter(func() {
-		_, err := c.seenBucket().Put(t.Context(), verifiedKey, []byte("damaged"))
-		c.check(err)
-	})
-	if got, want := c.Compared(), int64(floristWeddings+otherWeddings); got != want {
-		t.Errorf("the node has compared %d weddings, want %d", got, want)
-	}
-}
-
 func TestChangeWhileTheNodeIsDownReachesItsWeddings(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*chasing){
@@ -125,7 +92,7 @@ func TestChangeWhileTheNodeIsDownReachesItsWeddings(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c, _ := newVerified(t)
+			c, _ := newCompared(t)
 			c.restartAfter(c.mapFlorist)
 			before := c.notedConfiguration()
 			c.restartAfter(func() { change(c) })
@@ -134,38 +101,26 @@ func TestChangeWhileTheNodeIsDownReachesItsWeddings(t *testing.T) {
 	}
 }
 
-// Without shards, the node wakes no wedding, as if it crashed before it got to them. It may have stored by then that the other
-// weddings agree with the new configuration.
+// Without shards, the node wakes no wedding, as if it crashed before it got to them.
 func TestChangeBeforeACrashReachesItsWeddings(t *testing.T) {
 	t.Parallel()
-	for name, compared := range map[string]bool{"before the comparison": false, "after the comparison": true} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c, ids := newVerified(t)
-			before := c.notedConfiguration()
-			c.placement.set("n2")
-			c.awaitNoShards()
-			c.mapFlorist()
-			if compared {
-				c.restart(c.configure) // a manual clock resumes the search only on a node with shards
-				testkit.Eventually(t, "the node to compare all weddings", func() (int64, bool) {
-					return c.Compared(), c.Compared() >= floristWeddings+otherWeddings
-				})
-			}
-			if got := len(c.mail.Received()); got != 0 {
-				t.Fatalf("the florist has %d mails before the crash", got)
-			}
-			c.restartAfter(func() { c.placement.set("n1") })
-			c.wantFloristsChanged(before)
-			c.advance(12 * time.Hour) // her updates are held, to be sent together
-			c.allIn(tracking.Delivered, ids)
-		})
+	c, ids := newCompared(t)
+	before := c.notedConfiguration()
+	c.placement.set("n2")
+	c.awaitNoShards()
+	c.mapFlorist()
+	if got := len(c.mail.Received()); got != 0 {
+		t.Fatalf("the florist has %d mails before the crash", got)
 	}
+	c.restartAfter(func() { c.placement.set("n1") })
+	c.wantFloristsChanged(before)
+	c.advance(12 * time.Hour) // her updates are scheduled, to be sent together
+	c.allIn(tracking.Delivered, ids)
 }
 
 func TestSuppressionBeforeACrashReachesItsWeddings(t *testing.T) {
 	t.Parallel()
-	c, ids := newVerified(t)
+	c, ids := newCompared(t)
 	c.restartAfter(c.mapFlorist)
 	before := c.notedConfiguration()
 	mail := c.florist(ids[0], func(r messaging.Row) bool { return len(r.Methods) == 1 }).Methods[0]
@@ -176,10 +131,10 @@ func TestSuppressionBeforeACrashReachesItsWeddings(t *testing.T) {
 	c.wantFloristsChanged(before)
 }
 
-// A node that lags behind the configuration can store a wedding with outdated ways after the others have verified it.
+// A node that lags behind the configuration can store a wedding with outdated ways after the others have compared it.
 func TestStartComparesAWeddingThatHasChanged(t *testing.T) {
 	t.Parallel()
-	c, ids := newVerified(t)
+	c, ids := newCompared(t)
 	before := c.notedConfiguration()
 	stale := *c.Weddings().Lookup(ids[0])
 	stale.Ways = "outdated"
