@@ -27,7 +27,7 @@ func TestAuthorizationSurvivesRestart(t *testing.T) {
 		if err := sim.Wait(t.Context(), int(id[1]-'0')); err != nil {
 			t.Fatal(err)
 		}
-		n.emptied() // the new secrets are stored by now
+		n.emptied() // the new tokens are stored by now
 		if got := sim.Grants(); got != grants {
 			t.Errorf("%s: %d tokens were given out, want %d", id, got, grants)
 		}

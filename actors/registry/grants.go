@@ -138,7 +138,6 @@ func (n *renewal) renew(ctx context.Context, record *grant.Record, revision uint
 	if granted == nil {
 		return nil, nil
 	}
-	n.copyToSecret(granted.Copy) //nolint:contextcheck // likewise
 	return &granted.Token, nil
 }
 

@@ -298,23 +298,36 @@ func TestTokensSurviveANewMasterKey(t *testing.T) {
 	v.wantUsed(t, "anna anna+")
 }
 
-// Release 1.6 reads and writes the renewed tokens in the secret itself.
-func TestTokensAreExchangedWithTheEarlierRelease(t *testing.T) {
+// Release 1.6 has stored the renewed tokens in the secret itself.
+func TestTokensInTheSecretAreUsed(t *testing.T) {
 	t.Parallel()
-	secrets, sealer, v := newMemory(), newSealer(t), &issuer{}
-	r := open(t, registry.Store{Config: newMemory(), Secrets: secrets}, sealer, zerolog.Nop())
+	r, _, secrets := inMemory(t)
+	v := &issuer{}
 	put(t, r, tripleseat)
 	for _, value := range []string{"anna", "renewed access 1", "anna"} {
 		authorize(t, r, "account", value)
 	}
 	v.renew(t, r)
 	authorize(t, r, "account", "anna")
-	v.wantUsed(t, "renewed")
-	stored, err := sealer.Open("account", secrets.values["integration.account"].Data)
-	if got := stored.Current("refresh_token").Reveal(); err != nil || !strings.HasPrefix(got, "renewed+ access1 ") {
-		t.Errorf("the secret is %q, %v", got, err)
-	}
+	v.renew(t, r)
+	v.wantUsed(t, "renewed renewed+")
 	if err := r.At(0).Delete(t.Context(), "account"); err != nil || len(secrets.values) > 0 {
 		t.Errorf("after the deletion, %d records are left: %v", len(secrets.values), err)
 	}
+}
+
+// Release 1.7 has left a copy of the tokens in the secret. It is outdated after the next renewal.
+func TestCopyInTheSecretDoesNotReplaceRenewedTokens(t *testing.T) {
+	t.Parallel()
+	r, _, _ := inMemory(t)
+	v := &issuer{}
+	put(t, r, tripleseat)
+	authorize(t, r, "account", "anna")
+	v.renew(t, r)
+	authorize(t, r, "account", "anna+ access1 +1")
+	v.renew(t, r)
+	v.renew(t, r)
+	authorize(t, r, "account", "anna")
+	v.renew(t, r)
+	v.wantUsed(t, "anna anna+ anna++ anna+++")
 }

@@ -68,13 +68,6 @@ type Warner interface {
 	Warnings() []Problem
 }
 
-// Renewer is a Connection whose vendor rotates secrets, such as OAuth refresh tokens.
-type Renewer interface {
-	// Renewed returns the new secret values that the caller must store, by name, or nil if there are none.
-	// Each value is returned only once.
-	Renewed() map[string]event.Secret
-}
-
 // Receiver verifies and decodes the vendor's webhooks.
 type Receiver interface {
 	// Verify checks the signature over the raw bytes, in constant time, and fails closed with a

@@ -32,7 +32,6 @@ var (
 	_ contract.Digester    = (*emailConn)(nil)
 	_ contract.Exchanger   = (*emailConn)(nil)
 	_ contract.Multicaster = (*emailConn)(nil)
-	_ contract.Renewer     = (*emailConn)(nil)
 	_ contract.Warner      = (*emailConn)(nil)
 )
 

@@ -79,14 +79,6 @@ func (c *emailConn) Exchange(ctx context.Context, call *event.Call, now time.Tim
 	return c.tokens.Exchange(ctx, call, now, do)
 }
 
-// Renewed returns the new refresh token, if the provider issued one.
-func (c *emailConn) Renewed() map[string]event.Secret {
-	if renewed := c.tokens.TakeRenewed(); renewed != nil {
-		return renewed
-	}
-	return c.mailboxTokens.TakeRenewed()
-}
-
 // UseTokenSource makes the connection share its tokens through source.
 func (c *emailConn) UseTokenSource(source grant.TokenSource) {
 	c.tokens.UseSource(source)

@@ -45,7 +45,6 @@ type Token struct {
 type Grant struct {
 	Token   Token
 	Refresh event.Secret // empty unless the vendor has replaced the refresh token
-	Copy    event.Secret // see LegacyCopy; empty unless the replaced token no longer works
 }
 
 // Record is the stored state of an account's authorization.

@@ -1,19 +1,13 @@
 package grant
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// LegacyCopy returns the tokens as a value of the secret, which is where releases up to 1.6 look for them. A plus sign before the
-// expiry, which those releases accept but never write, marks the value as a copy of the Record.
-func LegacyCopy(refresh string, access Token) event.Secret {
-	return event.SecretOf(fmt.Sprintf("%s %s %+d", refresh, access.Value, access.Until.Unix()))
-}
-
-// IsLegacyCopy reports whether LegacyCopy has made a value.
+// IsLegacyCopy reports whether a value of the secret is a copy of the Record's tokens, which release 1.7 has stored. It has the
+// refresh token, the access token and its expiry. A plus sign before the expiry tells it from the tokens that 1.6 has renewed.
 func IsLegacyCopy(s event.Secret) bool {
 	parts := strings.Fields(s.Reveal())
 	return len(parts) == 3 && strings.HasPrefix(parts[2], "+")

@@ -32,7 +32,6 @@ var (
 	_ contract.Exchanger = (*tripleseatConn)(nil)
 	_ contract.Receiver  = (*tripleseatConn)(nil)
 	_ contract.Prober    = (*tripleseatConn)(nil)
-	_ contract.Renewer   = (*tripleseatConn)(nil)
 )
 
 var sends = []string{
@@ -87,9 +86,6 @@ func connect(f *settings.Form, in *event.Integration) contract.Connection {
 
 // UseTokenSource makes the connection share its tokens through source.
 func (c *tripleseatConn) UseTokenSource(source grant.TokenSource) { c.tokens.UseSource(source) }
-
-// Renewed returns the authorization from the latest grant, if it has not been stored yet.
-func (c *tripleseatConn) Renewed() map[string]event.Secret { return c.tokens.TakeRenewed() }
 
 // tripleseatConn is Tripleseat bound to one integration.
 type tripleseatConn struct {

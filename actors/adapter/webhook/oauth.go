@@ -7,10 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/grant"
 	"github.com/wedsync/wedsync/actors/adapter/internal/oauth"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
-	"github.com/wedsync/wedsync/actors/event"
 )
-
-var _ contract.Renewer = (*genericConn)(nil)
 
 func oauthSettings() []contract.Field {
 	return []contract.Field{
@@ -55,6 +52,3 @@ func readTokens(f *settings.Form, other *credentials) *oauth.Tokens {
 
 // UseTokenSource makes the connection share its tokens through source.
 func (c *genericConn) UseTokenSource(source grant.TokenSource) { c.tokens.UseSource(source) }
-
-// Renewed implements contract.Renewer.
-func (c *genericConn) Renewed() map[string]event.Secret { return c.tokens.TakeRenewed() }

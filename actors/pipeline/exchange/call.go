@@ -36,7 +36,6 @@ func (s *Service) call(ctx context.Context, conn contract.Connection, d *event.D
 	if callhook.Check(ctx) != nil {
 		return 0, contract.Verdict{Reason: reasonWithheld}
 	}
-	defer s.storeRenewed(ctx, d.Integration, conn)
 	answer := contract.Exchange(ctx, conn, call, now, s.Do)
 	if errors.Is(answer.Err, callhook.ErrWithheld) {
 		return 0, contract.Verdict{Reason: reasonWithheld}

@@ -30,7 +30,6 @@ func (s *Service) Probe(ctx context.Context, id string, prober contract.Prober, 
 	if err != nil {
 		return outcome
 	}
-	defer s.storeRenewed(ctx, id, conn)
 	answer := contract.Exchange(ctx, conn, call, now, s.Do)
 	verdict := conn.Classify(nil, answer)
 	if answer.Err != nil {

@@ -17,7 +17,7 @@ import (
 //   - a refresh token;
 //   - a refresh token, an access token and the access token's expiry in Unix seconds, separated by spaces.
 //
-// wedsync itself stores the third form; see grant.LegacyCopy.
+// Releases up to 1.7 have stored the third form; see grant.IsLegacyCopy.
 
 // CheckAuthorization returns the reason why s is not a valid authorization, or "".
 func CheckAuthorization(s string) string {
@@ -43,11 +43,10 @@ func (t *Tokens) Authorize(authorization event.Secret) {
 		t.code = event.SecretOf(u.Query().Get("code"))
 		u.RawQuery, u.Fragment = "", ""
 		t.redirect = u.String()
-		t.singleUse = true
 		return
 	}
 	parts := strings.Split(text, " ")
-	t.Refresh, t.singleUse = event.SecretOf(parts[0]), text != ""
+	t.Refresh = event.SecretOf(parts[0])
 	if len(parts) == 3 {
 		until, _ := strconv.ParseInt(parts[2], 10, 64) // validated by CheckAuthorization
 		t.cached.Store(&token{value: event.SecretOf(parts[1]), until: time.Unix(until, 0)})

@@ -35,14 +35,12 @@ type Tokens struct {
 	cached    atomic.Pointer[token]
 	source    grant.TokenSource
 
-	Refresh   event.Secret                 // as it was entered; empty means client credentials
-	sent      atomic.Pointer[event.Secret] // the refresh token of the last request, which errors must not show
-	singleUse bool                         // the vendor invalidates a refresh token when it issues the next
-	code      event.Secret                 // an authorization code, used until there is a refresh token
-	redirect  string                       // the redirect URI that received the code
+	Refresh  event.Secret                 // as it was entered; empty means client credentials
+	sent     atomic.Pointer[event.Secret] // the refresh token of the last request, which errors must not show
+	code     event.Secret                 // an authorization code, used until there is a refresh token
+	redirect string                       // the redirect URI that received the code
 
-	latest  event.Secret // see sourceInMemory
-	renewed atomic.Pointer[event.Secret]
+	latest event.Secret // see sourceInMemory
 }
 
 type token struct {
@@ -222,9 +220,6 @@ func (t *Tokens) fetch(ctx context.Context, renewed event.Secret, now time.Time,
 	replaced := form.Get("grant_type") != "client_credentials" && granted.Refresh != "" && granted.Refresh != form.Get("refresh_token")
 	if replaced && settings.CheckToken(granted.Refresh) == "" {
 		result.Refresh = event.SecretOf(granted.Refresh)
-		if t.singleUse {
-			result.Copy = grant.LegacyCopy(granted.Refresh, result.Token)
-		}
 	}
 	return result, nil
 }
