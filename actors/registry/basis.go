@@ -53,16 +53,12 @@ func (b *Basis) hash(d *event.Delivery, e *Entry, route *route) uint32 {
 // CatchUp waits until this node has applied the stored versions of a delivery's mapping and integration. Another node may have
 // routed the delivery by newer ones than this node has.
 func (b *Basis) CatchUp(ctx context.Context, d *event.Delivery) error {
-	bucket, isLog := b.r.config.Store.Config.(logBucket)
-	if !isLog {
-		return nil
-	}
 	keys := []string{integrationPrefix + d.Integration}
 	if d.Mapping != "" {
 		keys = append(keys, mappingPrefix+d.Mapping)
 	}
 	for _, key := range keys {
-		stored, err := bucket.Get(ctx, key)
+		stored, err := b.r.config.Store.Config.Get(ctx, key)
 		if err == nil {
 			err = b.r.awaitRevision(ctx, recordKey{configBucket, key}, stored.Revision)
 		}

@@ -5,19 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // ErrChanged means that a record does not have the revision that the caller has asked for.
 var ErrChanged = errors.New("it has changed since that revision")
-
-// conditionalBucket is a Bucket that can delete with a compare-and-swap. With other buckets, only this node's view is compared.
-type conditionalBucket interface {
-	DeleteRevision(ctx context.Context, key string, note []byte, revision uint64) error
-}
-
-var _ conditionalBucket = (*buckets.Bucket)(nil)
 
 // Conditional changes a record only if it has one revision. Its methods are like the Registry's, but return ErrChanged otherwise.
 type Conditional struct {

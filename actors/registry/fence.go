@@ -5,15 +5,12 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// logBucket is a Bucket in the log, whose Update also accepts the revision of a deletion.
+// logBucket is a Bucket in the log, which keeps a reserve and lets delete markers expire.
 type logBucket interface {
-	Bucket
-	Get(ctx context.Context, key string) (stream.Value, error)
 	Reserved() *buckets.Bucket
 	ExpiringAt(time.Time) *buckets.Bucket
 }
@@ -65,29 +62,23 @@ func (r *replica) writeAfter(ctx context.Context, w fencedWrite) (uint64, error)
 }
 
 func (r *replica) sendFenced(ctx context.Context, w fencedWrite) (uint64, error) {
-	bucket, isLog := r.config.Store.Config.(logBucket)
+	bucket := r.config.Store.Config
+	log, isLog := bucket.(logBucket)
 	if w.data == nil {
-		from := r.config.Store.Config
 		if isLog && w.expiring {
-			from = bucket.ExpiringAt(r.config.Now().Add(markerKeptFor))
+			bucket = log.ExpiringAt(r.config.Now().Add(markerKeptFor))
 		}
-		err := r.removeFrom(ctx, from, w.key, w.last)
+		err := r.removeFrom(ctx, bucket, w.key, w.last)
 		if errors.Is(err, ErrNotFound) {
 			err = ErrConflict
 		}
 		return 0, err
 	}
-	if !isLog {
-		if !r.isStored(w.key) {
-			w.last = 0
-		}
-		return r.swap(ctx, w.key, w.data, w.last)
-	}
-	if w.reserved {
-		bucket = bucket.Reserved()
+	if isLog && w.reserved {
+		bucket = log.Reserved()
 	}
 	revision, err := bucket.Update(ctx, w.key.key, w.data, w.last)
-	if errors.Is(err, journal.ErrConflict) && w.last != 0 && !r.isStored(w.key) { // the delete marker may have expired
+	if errors.Is(err, stream.ErrConflict) && w.last != 0 && !r.isStored(w.key) { // the delete marker may have expired
 		revision, err = bucket.Update(ctx, w.key.key, w.data, 0)
 	}
 	return revision, storeError(w.key.key, err)

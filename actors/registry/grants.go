@@ -16,7 +16,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // grantStore stores each account's OAuth tokens as a grant.Record, apart from the secrets that users enter. It is stored like the
@@ -188,7 +187,7 @@ func (g *grantStore) swap(ctx context.Context, account string, record *grant.Rec
 		return err
 	}
 	bucket, key := g.r.config.Store.Secrets, grantKey(account)
-	if log, ok := bucket.(*buckets.Bucket); ok {
+	if log, ok := bucket.(logBucket); ok {
 		bucket = log.Reserved().Patient() // a full bucket must not stop deliveries
 	}
 	_, err = replace(ctx, bucket, key.key, sealed, revision)

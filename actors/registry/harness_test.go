@@ -169,19 +169,42 @@ func (m *memory) Update(_ context.Context, key string, data []byte, revision uin
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.values[key].Revision != revision {
-		return 0, journal.ErrConflict
+		return 0, stream.ErrConflict
 	}
 	return m.set(key, data), nil
 }
 
-func (m *memory) Delete(_ context.Context, key string) error {
+func (m *memory) Delete(ctx context.Context, key string) error {
+	return m.DeleteWithNote(ctx, key, nil)
+}
+
+func (m *memory) DeleteWithNote(ctx context.Context, key string, note []byte) error {
+	return m.DeleteRevision(ctx, key, note, 0)
+}
+
+func (m *memory) DeleteRevision(_ context.Context, key string, note []byte, revision uint64) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if revision != 0 && m.values[key].Revision != revision {
+		return stream.ErrConflict
+	}
 	delete(m.values, key)
 	m.revision++
-	m.tell(stream.Change{Value: stream.Value{Key: key, Revision: m.revision}, Deleted: true})
+	m.tell(stream.Change{Value: stream.Value{Key: key, Data: note, Revision: m.revision}, Deleted: true})
 	return nil
 }
+
+func (m *memory) Get(_ context.Context, key string) (stream.Value, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	v, ok := m.values[key]
+	if !ok {
+		return v, stream.ErrNotFound
+	}
+	return v, nil
+}
+
+func (*memory) Size(context.Context) (int64, error) { return 0, nil }
 
 func (m *memory) set(key string, data []byte) uint64 {
 	m.revision++

@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
 // The settings that limit an owner's configuration.
@@ -36,14 +35,6 @@ func (as *Agencies) OfTenant(tenant string) string {
 	}
 	return ""
 }
-
-// meteredBucket is a Bucket with a size limit. Other buckets have no byte limit per owner.
-type meteredBucket interface {
-	Size(ctx context.Context) (int64, error)
-	DeleteWithNote(ctx context.Context, key string, note []byte) error
-}
-
-var _ meteredBucket = (*buckets.Bucket)(nil)
 
 // Quota holds the limits per owner. It serializes each tenant's writes on this node, so concurrent writes can
 // exceed a limit only by one record for each other node, and by writes that were abandoned before they took effect.
@@ -83,11 +74,7 @@ func newQuota(ctx context.Context, r *Registry, c Config) (*Quota, error) {
 
 // shareOf returns the number of bytes that one owner may store in a bucket.
 func shareOf(ctx context.Context, b Bucket, percent int) (int, error) {
-	metered, ok := b.(meteredBucket)
-	if !ok {
-		return 0, nil
-	}
-	size, err := metered.Size(ctx)
+	size, err := b.Size(ctx)
 	return int(max(size*int64(percent)/100, min(size/8, minOwnerBytes), 0)), err
 }
 
@@ -229,11 +216,11 @@ func (q *Quota) DeleteCharged(ctx context.Context, tenant, key string) error {
 // deleteRecord deletes a record and keeps its delete marker charged to the tenant. Most markers stay, so
 // an owner could otherwise fill a bucket by creating and deleting records. Revision 0 matches any.
 func deleteRecord(ctx context.Context, b Bucket, key string, tenant tenantID, revision uint64) error {
-	if conditional, ok := b.(conditionalBucket); ok && revision != 0 {
-		return conditional.DeleteRevision(ctx, key, tenant.note(), revision)
+	if revision != 0 {
+		return b.DeleteRevision(ctx, key, tenant.note(), revision)
 	}
-	if metered, ok := b.(meteredBucket); ok && tenant != 0 {
-		return metered.DeleteWithNote(ctx, key, tenant.note())
+	if tenant != 0 {
+		return b.DeleteWithNote(ctx, key, tenant.note())
 	}
 	return b.Delete(ctx, key)
 }
