@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -164,7 +165,7 @@ func FuzzReceiptOf(f *testing.F) {
 	f.Add([]byte(`{"status":"failed","deliveryId":"dlv_089318c064e34e185cf701a2f985e98e","errors":[{"code":131026,"detail":"x"}]}`))
 	f.Add([]byte(`{"status":7}`))
 	f.Fuzz(func(t *testing.T, payload []byte) {
-		r, _, ok := adapter.ReceiptOf(&event.Event{ID: "whk_1", Type: event.TypeDeliveryStatus, Source: "webhook:wa", Payload: payload})
+		r, _, ok := protocol.ReceiptOf(&event.Event{ID: "whk_1", Type: event.TypeDeliveryStatus, Source: "webhook:wa", Payload: payload})
 		statuses := []event.ReceiptStatus{event.ReceiptSent, event.ReceiptDelivered, event.ReceiptRead, event.ReceiptFailed}
 		if ok && (!slices.Contains(statuses, r.Status) || len(r.DeliveryID) != 36 || len(r.Detail) > 1<<10 || r.Integration != "wa") {
 			t.Fatalf("%+v", r)

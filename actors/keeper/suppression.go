@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -48,7 +48,7 @@ func (rp Reporter) NoteVerdict(ctx context.Context, d *event.Delivery, v contrac
 	reason := event.ReasonBounced
 	if v.Reason == event.ReasonOptedOut && contract.ReachOf(d.Category).Resumes {
 		reason = v.Reason
-	} else if !adapter.HardBounce(v) {
+	} else if !protocol.HardBounce(v) {
 		return nil
 	}
 	contacts := rp.s.AddressBook().SuppressionAddresses(d)

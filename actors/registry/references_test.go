@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 )
@@ -57,7 +57,7 @@ func smsReference(t *testing.T, conn contract.Connection) string {
 func acceptsReference(t *testing.T, conn contract.Connection, integration, reference string) bool {
 	t.Helper()
 	payload := fmt.Appendf(nil, `{"status":"failed","reference":%q}`, reference)
-	_, ref, ok := adapter.ReceiptOf(&event.Event{Type: event.TypeDeliveryStatus, Source: "webhook:" + integration, Payload: payload})
+	_, ref, ok := protocol.ReceiptOf(&event.Event{Type: event.TypeDeliveryStatus, Source: "webhook:" + integration, Payload: payload})
 	if !ok || len(ref.Events) != 1 {
 		t.Fatalf("%s was read as %+v", reference, ref)
 	}

@@ -16,8 +16,8 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -248,7 +248,7 @@ func TestConnectionConcurrently(t *testing.T) {
 		})
 	}
 	for range 12 {
-		setSecrets(t, n.Registry, "s", values{"signing": adapter.NewSecret()})
+		setSecrets(t, n.Registry, "s", values{"signing": protocol.NewSecret()})
 	}
 	cancel()
 	done.Wait()

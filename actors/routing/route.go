@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -89,7 +90,7 @@ func NewDelivery(ev *event.Event, in *event.Integration, vars map[string]string,
 
 // ReceiptOf returns the delivery receipt in an event from an integration's webhook, or nil if there is none.
 func (r *Router) ReceiptOf(ev *event.Event) (*event.Receipt, contract.Reference) {
-	receipt, ref, ok := adapter.ReceiptOf(ev)
+	receipt, ref, ok := protocol.ReceiptOf(ev)
 	if !ok {
 		return nil, ref
 	}

@@ -117,10 +117,7 @@ func (c *Catalog) Map(f func(string) string) *Catalog {
 	return own
 }
 
-// Fact is the declaration of a wedding's fact.
-type Fact = *fact.Declaration
-
 // Facts returns the facts whose changes people are told about, the most important first.
-func Facts() []Fact {
-	return slices.DeleteFunc(slices.Clone(fact.All()), func(d Fact) bool { return d.Label == nil })
+func Facts() []*fact.Declaration {
+	return slices.DeleteFunc(slices.Clone(fact.All()), func(d *fact.Declaration) bool { return d.Label == nil })
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 )
 
 // A new integration receives the events published before it existed, once per run.
@@ -36,7 +36,7 @@ integrations:
     category: project-management
     owner: {supplierId: 42}
     settings: {url: "`+system.URL+`"}
-    secrets: {signing: `+adapter.NewSecret().Reveal()+`}
+    secrets: {signing: `+protocol.NewSecret().Reveal()+`}
 mappings:
   - {id: all, pattern: "supplier:dashboard:*", targets: [{integration: new}]}
 `))

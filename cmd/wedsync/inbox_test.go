@@ -9,7 +9,7 @@ import (
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -19,7 +19,7 @@ func TestRejectedWebhookDegradesHealth(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	d := &desk{t: t, node: startNode(t, c)}
-	secret := adapter.NewSecret().Reveal()
+	secret := protocol.NewSecret().Reveal()
 	d.do("apply", "-y", "-f", d.manifest(`
 integrations:
   - id: mill

@@ -6,7 +6,7 @@ import (
 	"encoding/base32"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -31,9 +31,9 @@ func idFor(ctx context.Context, prefix string) string {
 func secretFor(ctx context.Context, id, name string) event.Secret {
 	token, _ := ctx.Value(onceKey{}).(string)
 	if token == "" {
-		return adapter.NewSecret()
+		return protocol.NewSecret()
 	}
-	return adapter.SecretFrom(sha256.Sum256([]byte("secret\x00" + id + "\x00" + name + "\x00" + token)))
+	return protocol.SecretFrom(sha256.Sum256([]byte("secret\x00" + id + "\x00" + name + "\x00" + token)))
 }
 
 // RotateSecretOnce is like [Local.RotateSecret], but generates only one secret per form token.

@@ -10,7 +10,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 )
@@ -123,7 +123,7 @@ func (l *listing) addTo(cal *ics.Calendar, id string, t lang, entry event.Calend
 		e.SetStatus(ics.ObjectStatusCancelled)
 		e.SetTimeTransparency(ics.TransparencyTransparent)
 	} else if sheet := l.summary.Sheet; sheet != nil {
-		e.SetDescription(adapter.Agenda(sheet.Lines, start.Format(time.DateOnly), t.catalog()))
+		e.SetDescription(protocol.Agenda(sheet.Lines, start.Format(time.DateOnly), t.catalog()))
 	}
 	e.SetSummary(summary)
 	if w.Venue != "" {

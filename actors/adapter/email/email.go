@@ -16,10 +16,10 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/oauth"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 )

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event/address"
 )
 

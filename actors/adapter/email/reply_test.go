@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 )
 
 // Everything in a reply is the sender's own, unless it is known not to be: the passages of our mail, and the lines that

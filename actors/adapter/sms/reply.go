@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 )
 
 // smsQuotation matches a quotation. A phone sends a reaction as a text that quotes the whole message.

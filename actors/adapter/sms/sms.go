@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/record"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/oauth"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/expression"
 	"github.com/wedsync/wedsync/actors/wedding/record"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 )
 

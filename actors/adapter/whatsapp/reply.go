@@ -7,7 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 )
 
 // signal returns what a message means. Its Kind is 0 if it means nothing. Meta leaves it to the business to honor STOP.

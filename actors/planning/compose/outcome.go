@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -32,7 +32,7 @@ func noteContents(m *messageBuilder) error {
 		if s.message != nil {
 			said := s.message.SentValues
 			said.By = d.EventSeq
-			said.Unsaid = adapter.Unsaid(d.Body, s.message.Summary.ID)
+			said.Unsaid = protocol.ReadUnsaid(d.Body)[s.message.Summary.ID]
 			m.leaveUntold(s, &said)
 			collect.Put(&m.Told.Said, s.content.Wedding, &said)
 			m.says = append(m.says, s.message.Type)

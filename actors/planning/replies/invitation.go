@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -122,7 +122,7 @@ func possibleSenders(invitees []way, signal *contract.Signal) (senders []way, ex
 
 // invitees returns the wedding that an invitation's UID names, or nil, and the ways by which that invitation is sent.
 func (s *Service) invitees(ctx context.Context, in *event.Integration, uid string) (w *wedding.Wedding, invitees []way, err error) {
-	for _, id := range adapter.InvitedTo(uid) {
+	for _, id := range protocol.InvitedTo(uid) {
 		for _, key := range wedding.InvitedKeys(id) {
 			if w, err = s.Weddings.At(ctx, key); err != nil {
 				return nil, nil, err

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -84,7 +84,7 @@ func (s *sender) quoted(ctx context.Context, signal *contract.Signal) (q quotati
 			q.add(s, w, nobody)
 		}
 	}
-	for _, id := range adapter.InvitedTo(signal.UID) {
+	for _, id := range protocol.InvitedTo(signal.UID) {
 		for _, key := range wedding.InvitedKeys(id) {
 			if w, err = s.Weddings.At(ctx, key); err != nil {
 				return q, err

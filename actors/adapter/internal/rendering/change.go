@@ -102,7 +102,7 @@ func readNews(ev *event.Event, p payload.Object) *news {
 // addChange adds a change, with the newer value if the wedding has one.
 func (s *news) addChange(c event.FactChange) {
 	facts := wording.Facts()
-	at := slices.IndexFunc(facts, func(f wording.Fact) bool { return f.Name == c.Fact })
+	at := slices.IndexFunc(facts, func(f *fact.Declaration) bool { return f.Name == c.Fact })
 	if at < 0 {
 		return
 	}

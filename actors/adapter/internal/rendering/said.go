@@ -7,8 +7,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
@@ -121,7 +122,7 @@ func (n *Message) statusPhrase(t *story) string {
 }
 
 // factPoint returns the point for a fact. c is zero if it has not changed.
-func (n *Message) factPoint(t *story, f wording.Fact, c event.FactChange) point {
+func (n *Message) factPoint(t *story, f *fact.Declaration, c event.FactChange) point {
 	current, _ := summaryValue(t.WeddingSummary, f.Field)
 	value := cmp.Or(c.Value, current)
 	if t.isOpen(f.Field) {
@@ -168,7 +169,7 @@ func (n *Message) addSchedulePoints(t *story, changed bool) {
 	marksNews := sheet.Listed && t.eventType != event.WeddingReminder // a reminder also marks what she has read
 	for i, line := range sheet.Lines {
 		isNews := marksNews && (allNew || line.Change != "")
-		onlyStart := line.ID == protocol.Ceremony && line.Change == "" && onlyTime(line)
+		onlyStart := line.ID == event.CeremonyID && line.Change == "" && onlyTime(line)
 		if isNews && !onlyStart || slices.Contains(t.Unsaid, factItem+line.ID) {
 			n.points = append(n.points, t.itemPoint(i, line))
 		}

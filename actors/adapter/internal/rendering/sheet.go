@@ -8,7 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
-	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -93,7 +92,7 @@ func (w *Words) marked(text string, line event.SheetLine, before string) string 
 	switch change := line.Change; {
 	case change == event.LineAdded:
 		return w.Say("%s (new)", text)
-	case change == event.LineRemoved && line.ID == protocol.Ceremony: // it still takes place
+	case change == event.LineRemoved && line.ID == event.CeremonyID: // it still takes place
 		return text + " (" + w.Say("you are not needed for this") + ")"
 	case change == event.LineRemoved:
 		return w.Say("%s (removed)", text)
@@ -105,7 +104,7 @@ func (w *Words) marked(text string, line event.SheetLine, before string) string 
 
 // withMovedStart marks the ceremony's line as moved if the wedding's start has moved within its day.
 func (l localTime) withMovedStart(w *event.WeddingSummary, line event.SheetLine) event.SheetLine {
-	if at := slices.IndexFunc(w.Changes, isStart); at >= 0 && line.ID == protocol.Ceremony && line.Change == "" {
+	if at := slices.IndexFunc(w.Changes, isStart); at >= 0 && line.ID == event.CeremonyID && line.Change == "" {
 		start := l.read(w.Start)
 		if was := l.read(w.Changes[at].Previous); !was.AllDay && sameDay(was.Time, start.Time) && !was.Equal(start.Time) {
 			line.Change, line.Was = event.LineMoved, was.Text
@@ -120,7 +119,7 @@ func isStart(c event.FactChange) bool { return c.Fact == "start" }
 
 // titleOf returns a line's title. It translates the ceremony's, unless the planner has chosen it.
 func (w *Words) titleOf(line event.SheetLine) string {
-	if line.ID == protocol.Ceremony && line.Title == "Ceremony" {
+	if line.ID == event.CeremonyID && line.Title == "Ceremony" {
 		return w.Label(payload.CeremonyTime)
 	}
 	return plain.OneLine(line.Title)

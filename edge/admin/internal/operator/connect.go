@@ -7,8 +7,8 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/access"
@@ -129,7 +129,7 @@ func (h *Handler) makeSecret(v *site.Visit, d contract.Description) (templ.Compo
 	if at < 0 {
 		return nil, problem.New(problem.SecretsInvalid, "this secret is issued by %s; copy it from there", d.Name)
 	}
-	return madeField(d.Secrets[at], adapter.NewSecret().Reveal()), nil
+	return madeField(d.Secrets[at], protocol.NewSecret().Reveal()), nil
 }
 
 // connecting shows the remaining setup steps of an integration.

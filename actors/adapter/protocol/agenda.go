@@ -22,7 +22,7 @@ func Agenda(lines []event.SheetLine, date string, words *wording.Catalog) string
 		if end, err := event.ReadMoment(line.End); err == nil {
 			when += end.Format("–15:04")
 		}
-		if line.ID == Ceremony && line.Title == "Ceremony" {
+		if line.ID == event.CeremonyID && line.Title == "Ceremony" {
 			line.Title = words.Label("ceremonyTime")
 		}
 		text := strings.TrimSuffix(when+" "+line.Title+", "+line.Place, ", ")

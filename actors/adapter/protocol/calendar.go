@@ -3,12 +3,7 @@ package protocol
 import (
 	"fmt"
 	"regexp"
-
-	"github.com/wedsync/wedsync/actors/event"
 )
-
-// Ceremony is the ID of the run sheet's item that begins at the wedding's start.
-const Ceremony = event.CeremonyID
 
 // DayUID returns the UID of the entry for another day, given that of the main entry.
 func DayUID(uid string, day int) string { return fmt.Sprintf("day%d.%s", day, uid) }

@@ -31,7 +31,9 @@ type StatusError struct {
 	Detail string `json:"detail"`
 }
 
-// ReceiptOf implements adapter.ReceiptOf.
+// ReceiptOf extracts the delivery receipt from a delivery.status event that a vendor's webhook produced. It
+// returns false for any other event. The receipt's Vendor is not set. The vendor's message ID and the recipient
+// are left out, because both identify a person.
 func ReceiptOf(ev *event.Event) (event.Receipt, contract.Reference, bool) {
 	integration, ok := strings.CutPrefix(ev.Source, event.WebhookSource)
 	var p StatusPayload
