@@ -14,7 +14,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/analytics/queries"
 )
 
 // BenchmarkRecorder measures how fast the recorder drains a log. A record makes 2 rows, or 3 if deliveries need
@@ -184,7 +183,7 @@ func moreDeliveries(b *testing.B, conn driver.Conn, m, n int) {
 			GROUP BY at, of, log_epoch`, begin, minutes, from, to, days-day+1, days-day-2)
 	}
 	do("failures", "TRUNCATE TABLE problem_changes")
-	do("failures", "%s", queries.ListProblems)
+	do("failures", "%s", listProblems)
 	for _, table := range []string{"deliveries", "slo_hours", "slo_minutes"} { // what is merged in a month, while it comes
 		do("merges", "OPTIMIZE TABLE %s", table)
 	}

@@ -125,3 +125,32 @@ func (c hookedConn) Query(ctx context.Context, query string, args ...any) (drive
 	c.hook(ctx, query)
 	return c.Conn.Query(ctx, query, args...)
 }
+
+// Pending counts, for each key of the query's dimension, the deliveries that were due at q.Now and are still pending.
+// A delivery appears a few seconds after it is due.
+func (s *Store) Pending(ctx context.Context, q SLOQuery) (map[string]PendingCount, error) {
+	q = q.WithDefaults()
+	if err := q.Validate(); err != nil {
+		return nil, err
+	}
+	const oneStep = (1<<32 - 1) * time.Second // the whole range of DateTime
+	counts := map[string]PendingCount{}
+	err := s.eachPending(ctx, q, oneStep, func(key string, _ time.Time, n PendingCount) { counts[key] = n })
+	return counts, err
+}
+
+// Counts holds the number of rows in each table.
+type Counts struct {
+	Attempts   uint64 `json:"attempts"`
+	Deliveries uint64 `json:"deliveries"`
+	Receipts   uint64 `json:"receipts"`
+	Audit      uint64 `json:"audit"`
+}
+
+// Counts counts the rows of each table.
+func (s *Store) Counts(ctx context.Context) (Counts, error) {
+	const query = `SELECT (SELECT count() FROM attempts), (SELECT count() FROM deliveries), (SELECT count() FROM receipts), (SELECT count() FROM audit)`
+	var c Counts
+	err := s.conn.QueryRow(ctx, query).Scan(&c.Attempts, &c.Deliveries, &c.Receipts, &c.Audit)
+	return c, wrap("count rows", err)
+}

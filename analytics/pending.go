@@ -16,25 +16,10 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// oneStep is the whole range of DateTime.
-const oneStep = (1<<32 - 1) * time.Second
-
 // PendingCount counts the deliveries and replays that are due and have not finished.
 type PendingCount struct {
 	Pending uint64 `json:"pending"`
 	Late    uint64 `json:"late"` // part of Pending: those that already count against the latency objective
-}
-
-// Pending counts, for each key of the query's dimension, the deliveries that were due at q.Now and are still pending.
-// A delivery appears a few seconds after it is due.
-func (s *Store) Pending(ctx context.Context, q SLOQuery) (map[string]PendingCount, error) {
-	q = q.WithDefaults()
-	if err := q.Validate(); err != nil {
-		return nil, err
-	}
-	counts := map[string]PendingCount{}
-	err := s.eachPending(ctx, q, oneStep, func(key string, _ time.Time, n PendingCount) { counts[key] = n })
-	return counts, err
 }
 
 // eachPending calls found with the pending deliveries of each key, grouped by the step in which they were due.

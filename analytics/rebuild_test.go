@@ -2,6 +2,7 @@ package analytics_test
 
 import (
 	"context"
+	_ "embed"
 	"errors"
 	"fmt"
 	"os"
@@ -18,6 +19,14 @@ import (
 	"github.com/wedsync/wedsync/analytics/internal/rebuild"
 	"github.com/wedsync/wedsync/analytics/queries"
 	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+// The statements with which release 1.5 filled its rollups from all deliveries.
+var (
+	//go:embed testdata/roll_up.sql
+	rollUp string
+	//go:embed testdata/list_problems.sql
+	listProblems string
 )
 
 // awaitCount waits until a table or view, optionally with a condition, has that many rows.
@@ -119,7 +128,7 @@ func TestInterruptedRebuildEndsExact(t *testing.T) {
 		"before a step's inserts":  {queries.MinutesHave, nil, "(1)"},
 		"between a step's inserts": {queries.ProblemsHave, nil, "(1)"},
 		"release 1.5 rebuilds meanwhile": {queries.ProblemsHave, []string{
-			"TRUNCATE TABLE problem_changes", queries.ListProblems, "TRUNCATE TABLE slo_minutes", "TRUNCATE TABLE slo_hours", queries.RollUp,
+			"TRUNCATE TABLE problem_changes", listProblems, "TRUNCATE TABLE slo_minutes", "TRUNCATE TABLE slo_hours", rollUp,
 		}, "(2)"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -171,7 +180,7 @@ func TestRebuildWaitsForTheStatementOfAnEarlierRecorder(t *testing.T) {
 	t.Parallel()
 	u := newUpgraded(t, tenWeeks()...)
 	abandoned := make(chan error, 1)
-	go func() { abandoned <- u.conn.Exec(t.Context(), queries.RollUp+" AND sleep(3) = 0") }()
+	go func() { abandoned <- u.conn.Exec(t.Context(), rollUp+" AND sleep(3) = 0") }()
 	testkit.Eventually(t, "the statement to begin", func() (n uint64, ok bool) {
 		err := u.conn.QueryRow(t.Context(), "SELECT count() FROM system.processes WHERE current_database = currentDatabase() AND query_kind = 'Insert'").Scan(&n)
 		return n, err == nil && n > 0 || len(abandoned) > 0

@@ -13,8 +13,6 @@ import (
 
 	"github.com/ClickHouse/clickhouse-go/v2"
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
-
-	"github.com/wedsync/wedsync/analytics/queries"
 )
 
 // DefaultDatabase is the database that is used if the DSN does not name one.
@@ -114,21 +112,6 @@ func (s *Store) catchUp(ctx context.Context, tables ...string) error {
 		}
 	}
 	return nil
-}
-
-// Counts holds the number of rows in each table.
-type Counts struct {
-	Attempts   uint64 `json:"attempts"`
-	Deliveries uint64 `json:"deliveries"`
-	Receipts   uint64 `json:"receipts"`
-	Audit      uint64 `json:"audit"`
-}
-
-// Counts counts the rows of each table.
-func (s *Store) Counts(ctx context.Context) (Counts, error) {
-	var c Counts
-	err := s.conn.QueryRow(ctx, queries.Counts).Scan(&c.Attempts, &c.Deliveries, &c.Receipts, &c.Audit)
-	return c, wrap("count rows", err)
 }
 
 // with returns a context that carries a query's named parameters.

@@ -19,15 +19,6 @@ type ExpressionError struct {
 	Mapping string
 	Field   string // "when", or "fields." followed by the name of the payload field
 	At      *expression.Error
-
-	// Deprecated: Use At.Line.
-	Line int
-	// Deprecated: Use At.Column.
-	Column int
-	// Deprecated: Use At.Text.
-	Text string
-	// Deprecated: Use At.Reason.
-	Reason string
 }
 
 func (e *ExpressionError) Error() string {
@@ -79,10 +70,7 @@ func (f *mappingExpressions) fail(field string, err error) error {
 	if !ok {
 		at = &expression.Error{Line: 1, Column: 1, Reason: err.Error()}
 	}
-	return &ExpressionError{
-		Mapping: f.mapping, Field: field, At: at,
-		Line: at.Line, Column: at.Column, Text: at.Text, Reason: at.Reason,
-	}
+	return &ExpressionError{Mapping: f.mapping, Field: field, At: at}
 }
 
 // evaluation is the result of evaluating one mapping's expressions for one event. It is computed lazily.

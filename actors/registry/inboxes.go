@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -52,19 +51,6 @@ func (b Inboxes) Get(ctx context.Context, id string) (*event.Inbox, error) {
 		return nil, err
 	}
 	return DecodeInbox(v.Data), nil
-}
-
-// All returns all inboxes, keyed by integration ID.
-func (b Inboxes) All(ctx context.Context) (map[string]*event.Inbox, error) {
-	stored, err := b.Bucket.List(ctx, InboxPrefix+"*")
-	if err != nil {
-		return nil, err
-	}
-	all := map[string]*event.Inbox{}
-	for _, v := range stored {
-		all[strings.TrimPrefix(v.Key, InboxPrefix)] = DecodeInbox(v.Data)
-	}
-	return all, nil
 }
 
 // DecodeInbox decodes a stored inbox. It treats invalid data as empty, because an inbox is only informational and the

@@ -135,7 +135,7 @@ type Registry struct {
 }
 
 // Open loads the configuration and keeps it up to date until Close. It returns once all stored records are loaded.
-// ctx applies only to this initial load. Unreadable records do not cause an error; see Problems.
+// ctx applies only to this initial load. Unreadable records are logged, and cause no error.
 func Open(ctx context.Context, config Config) (*Registry, error) {
 	config = config.WithDefaults()
 	if err := config.Validate(); err != nil {

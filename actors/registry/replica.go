@@ -210,7 +210,7 @@ func (r *replica) isStored(key recordKey) bool {
 	return r.revision(key) != 0
 }
 
-// writable returns an error if the record under key is unreadable (see Problems). The index then holds an older
+// writable returns an error if the record under key is unreadable (see Problem). The index then holds an older
 // version, which must not overwrite the stored one.
 func (r *replica) writable(key recordKey) error {
 	if r.open.Err() != nil {

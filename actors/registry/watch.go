@@ -2,7 +2,6 @@ package registry
 
 import (
 	"bytes"
-	"maps"
 	"slices"
 	"strings"
 
@@ -94,17 +93,6 @@ type Problem struct {
 	Key      string `json:"key"`
 	Revision uint64 `json:"revision"`
 	Reason   string `json:"reason"`
-}
-
-// Problems returns the ignored records, sorted by bucket and key.
-func (r *Registry) Problems() []Problem {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	all := slices.AppendSeq([]Problem{}, maps.Values(r.problems))
-	slices.SortFunc(all, func(a, b Problem) int {
-		return strings.Compare(a.Bucket+"/"+a.Key, b.Bucket+"/"+b.Key)
-	})
-	return all
 }
 
 // decodeChange decodes a change without holding r.mu. It returns a function that applies the change to the index and

@@ -107,13 +107,6 @@ func (b *Book) page() *page {
 	return b.pages[len(b.pages)-1]
 }
 
-// Bytes returns the memory used by the pages of past minutes.
-func (b *Book) Bytes() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.bytes
-}
-
 // read returns a cursor on an immutable copy of each minute that the query covers, and the start of their data. It
 // blocks counting while it runs, so it copies only the part of the current minute that the query needs.
 func (b *Book) read(q Query) (all []cursor, since time.Time) {

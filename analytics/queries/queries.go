@@ -69,7 +69,6 @@ var (
 	Names               = file("names.sql")
 	DataOf              = file("data_of.sql")
 	Identified          = file("identified.sql")
-	Counts              = file("counts.sql")
 	LastBatch           = file("last_batch.sql")
 	BatchesWithin       = file("batches_within.sql")
 	Settled             = file("settled.sql")

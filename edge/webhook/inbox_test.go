@@ -31,11 +31,6 @@ func TestInbox(t *testing.T) {
 		t.Helper()
 		box, err := inboxes.Get(t.Context(), venueID)
 		must(t, err)
-		all, err := inboxes.All(t.Context())
-		must(t, err)
-		if (box == nil) != (all[venueID] == nil) || len(all) > 1 {
-			t.Errorf("one is %+v, all are %+v", box, all)
-		}
 		h := event.Health{State: event.Healthy}
 		h.Hear(box, n.clock.now())
 		return h

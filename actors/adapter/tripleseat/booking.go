@@ -188,8 +188,6 @@ func (c *tripleseatConn) read(ctx context.Context, call event.HTTPCall, now time
 	var found struct{ Event booking }
 	switch {
 	case answer.Err != nil:
-	case answer.Status == http.StatusMethodNotAllowed: // the simulators of earlier releases keep no events
-		return &booking{}, &event.Answer{Status: http.StatusOK}
 	case answer.Status/100 != 2:
 	case json.Unmarshal(answer.Body, &found) != nil, found.Event.ID == "":
 		answer.Err = errNoEvent
