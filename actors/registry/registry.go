@@ -32,17 +32,17 @@ import (
 // Bucket is a key-value bucket in the log, implemented by *buckets.Bucket. Its methods are safe for concurrent use.
 // Revisions increase across all keys of the bucket.
 type Bucket interface {
-	// Get fails with journal.ErrNotFound if the key has no value.
-	Get(ctx context.Context, key string) (journal.Value, error)
+	// Get fails with stream.ErrNotFound if the key has no value.
+	Get(ctx context.Context, key string) (stream.Value, error)
 	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
-	// Create fails with journal.ErrConflict if the key has a value.
+	// Create fails with stream.ErrConflict if the key has a value.
 	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
-	// Update fails with journal.ErrConflict unless the key's value, or its deletion, has that revision.
+	// Update fails with stream.ErrConflict unless the key's value, or its deletion, has that revision.
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 	Delete(ctx context.Context, key string) error
 	// DeleteWithNote stores a note in the delete marker, which Watch reports as the data of the deletion.
 	DeleteWithNote(ctx context.Context, key string, note []byte) error
-	// DeleteRevision is like DeleteWithNote, but fails with journal.ErrConflict unless the key has that revision.
+	// DeleteRevision is like DeleteWithNote, but fails with stream.ErrConflict unless the key has that revision.
 	DeleteRevision(ctx context.Context, key string, note []byte, revision uint64) error
 	// Size returns the bucket's limit in bytes, which is not positive if there is none.
 	Size(ctx context.Context) (int64, error)
