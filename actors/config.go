@@ -68,7 +68,7 @@ type Config struct {
 	// work queue discards such a duplicate for ten minutes.
 	Direct bool
 
-	// FactOwners names, by fact, the source that alone may change it; see wedding.Owns. Other sources raise conflicts.
+	// FactOwners names, by fact, the source that alone may change it; see facts.Owns. Other sources raise conflicts.
 	FactOwners map[string]string
 	// Publishers returns the owners whose API keys could publish on a channel at a given time. Events of earlier releases
 	// do not name their author, so they count as such an owner's. If it is nil, they are the product's.

@@ -37,8 +37,8 @@ func (s *System) Erase(ctx context.Context, what erasure.Erase) (removed, left e
 // retried and recorded. The call is idempotent, so repeat it after an error or a crash.
 //
 // A profile that is invalid or cannot be encoded fails on its own. The whole call fails, and sends nothing, with
-// ErrUnknown, ErrPassedOver (the integration is disabled), ErrNoProfiles, ErrSyncReused, an *event.FieldError if no
-// profile is valid, or a configuration error such as *adapter.SettingsError.
+// routing.ErrUnknown, submit.ErrPassedOver (the integration is disabled), profiles.ErrNoProfiles, profiles.ErrSyncReused,
+// an *event.FieldError if no profile is valid, or a configuration error such as *contract.SettingsError.
 func (s *System) SyncClientProfiles(ctx context.Context, id, syncID string, profiles []event.Profile) (event.ProfileSync, error) {
 	return s.profiles.Sync(ctx, id, syncID, profiles)
 }
@@ -62,7 +62,7 @@ func (s *System) TellOutages(ctx context.Context) error {
 }
 
 // FindEvent returns the events with the given ID on all channels that match pattern. An event that was published
-// on several channels has a copy on each. The search starts with the newest events. It returns ErrTooFar if ctx
+// on several channels has a copy on each. The search starts with the newest events. It returns logops.ErrTooFar if ctx
 // ends first, and journal.ErrNotFound if there is no such event.
 func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Event, error) {
 	return logops.FindEvent(ctx, s.cfg.Journal, id, pattern)
@@ -72,10 +72,10 @@ func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Ev
 // breaker and rate limits. The event is encoded again with the current mapping, so that fixes take effect.
 //
 // Replay returns journal.ErrNotFound if the dead letter does not exist. It keeps the dead letter and returns an
-// error if the integration is gone (ErrUnknown), if routing would no longer send the event to the integration and
-// recipient (ErrPassedOver), or if the event still cannot be encoded. Client profiles and deliveries from
+// error if the integration is gone (routing.ErrUnknown), if routing would no longer send the event to the integration and
+// recipient (submit.ErrPassedOver), or if the event still cannot be encoded. Client profiles and deliveries from
 // [System.Deliver] need no mapping. If the recipient has newer values of everything in it, Replay records the
-// delivery as superseded and returns it with ErrSuperseded.
+// delivery as superseded and returns it with submit.ErrSuperseded.
 func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error) {
 	return s.resend.Replay(ctx, seq)
 }
@@ -97,7 +97,7 @@ func Supersedes(newer, older *event.DeadLetter) bool {
 // IDs, so that a recipient does not discard them as duplicates. An event is skipped if the recipient gets newer
 // values of everything in it from after the end of the range.
 //
-// Backfill returns ErrUnknown if the integration does not exist, and ErrPassedOver if it is disabled.
+// Backfill returns routing.ErrUnknown if the integration does not exist, and submit.ErrPassedOver if it is disabled.
 func (s *System) Backfill(ctx context.Context, id string, b resend.Backfill) (resend.BackfillPart, error) {
 	return s.resend.Backfill(ctx, id, b)
 }
@@ -106,7 +106,7 @@ func (s *System) Backfill(ctx context.Context, id string, b resend.Backfill) (re
 // it is durable. Like any other delivery, it is ordered within its channel, signed, retried and recorded. If a
 // mapping also routes the event there, the two deliveries are deduplicated (but see Config.Direct).
 //
-// Deliver returns ErrUnknown if the integration does not exist. It returns ErrPassedOver if the integration is
+// Deliver returns routing.ErrUnknown if the integration does not exist. It returns submit.ErrPassedOver if the integration is
 // disabled, is the source of the event or has a different owner. It can also return an error from the adapter,
 // such as adapter.ErrUnsupported.
 func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*event.Delivery, error) {
@@ -138,10 +138,10 @@ func (s *System) Live(ctx context.Context, q live.Query) (sum live.Report, silen
 // If the integration shares an account, the test obeys the account's state and rate limit and counts toward the
 // owner's budget. If the account or a lack of call slots prevents the call, the attempt gives the reason.
 //
-// Test returns ErrUnknown if the integration does not exist, and an *event.OwnerLimitError if its owner has reached
-// a limit. It returns ErrUntestable if there is no sample of that type, the sample cannot be encoded, or the
+// Test returns routing.ErrUnknown if the integration does not exist, and an *event.OwnerLimitError if its owner has reached
+// a limit. It returns contract.ErrUntestable if there is no sample of that type, the sample cannot be encoded, or the
 // integration publishes to a wedsync channel. If the integration is misconfigured, it returns an error such as an
-// *adapter.SettingsError.
+// *contract.SettingsError.
 func (s *System) Test(ctx context.Context, id, eventType string) (event.Attempt, error) {
 	return s.oneoff.Test(ctx, id, eventType)
 }
@@ -184,7 +184,7 @@ func (s *System) ReadMailboxes(ctx context.Context, receive func(ctx context.Con
 }
 
 // TestMailbox sends a mail to an account's own address, and waits for it in the account's mailbox. It returns the errors
-// that Test does, and ErrUntestable if the integration has no mailbox.
+// that Test does, and contract.ErrUntestable if the integration has no mailbox.
 func (s *System) TestMailbox(ctx context.Context, id string) (mailbox.RoundTrip, error) {
 	return s.mailboxes.Test(ctx, id)
 }

@@ -97,7 +97,7 @@ func TestPersonIsExportedAndErasedWithNameAnswerAndLink(t *testing.T) {
 		"after her rename": {erasure.Erase{Person: floristMail}, func(c *chasing) {
 			c.check(c.Weddings().SetParticipant(t.Context(), "c1", team.Participant{ID: "flowers", Name: "Z. Weber", Owner: facts.Owner{"supplierId": "1"}}))
 		}},
-		"after her removal": {erasure.Erase{Person: floristMail}, func(c *chasing) { c.check(c.Weddings().RemoveParticipant(t.Context(), "c1", "flowers")) }},
+		"after her removal": {erasure.Erase{Person: floristMail}, func(c *chasing) { c.check(c.Weddings().Dismiss(t.Context(), "c1", "flowers", nil)) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

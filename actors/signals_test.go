@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -44,7 +45,7 @@ func TestOptOutOutlivesARestartAndLetsCodesPass(t *testing.T) {
 	}
 	n.simulated("texts", sim, func(_ *event.Integration, settings map[string]any) { settings["to"] = "+33612345678" })
 	for _, reason := range []string{"opted_out", "bounced"} { // a bounce does not replace the opt-out
-		if err := n.Weddings().MarkUnreachable(t.Context(), "sms", "0033 6 12 34 56 78", reason); err != nil {
+		if err := n.Weddings().Suppressions().Add(t.Context(), suppression.Address{Kind: "sms", To: "0033 6 12 34 56 78"}, reason); err != nil {
 			t.Fatal(err)
 		}
 	}

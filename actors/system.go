@@ -124,7 +124,7 @@ func (s *System) Stop(ctx context.Context) error {
 }
 
 // Ready returns the number of shards that this node owns and the number assigned to it.
-func (s *System) Ready() (held, wanted int) {
+func (s *System) Ready() (owned, assigned int) {
 	return s.directory.Count()
 }
 

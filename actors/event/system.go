@@ -70,7 +70,7 @@ type PlannerNotice struct {
 	Previous string `json:"previous,omitempty"`
 	Link     string `json:"link,omitempty"` // the wedding's page; it is set for every type
 
-	// For a reply, Comment is its text. See wedding.Remark for these fields.
+	// For a reply, Comment is its text. See answers.Remark for these fields.
 	Kind       string `json:"kind,omitempty"`
 	Unverified bool   `json:"unverified,omitempty"`
 	Unclear    bool   `json:"unclear,omitempty"`

@@ -48,7 +48,7 @@ func (s *Service) NewKeeper(id string, epoch uint64) *Keeper {
 // Dirty reports whether the Keeper must be flushed before it is discarded.
 func (k *Keeper) Dirty() bool { return k.dirty }
 
-// Calling reports whether an attempt is in flight; see [wedding.Wedding.Calling].
+// Calling reports whether an attempt is in flight; see [tracking.Recipients.Calling].
 func (k *Keeper) Calling() bool { return k.w != nil && k.w.Recipients.Calling() }
 
 // Newest returns the latest acceptance time of the statements of the wedding's facts, or 0 if it is not in memory.

@@ -35,7 +35,7 @@ func (rp Reporter) LoseDigest(ctx context.Context, ev *event.Event, d *event.Del
 	}
 }
 
-// LoseNotice is the command for [wedding.Wedding.NoticeLost].
+// LoseNotice is the command for [messaging.Messenger.NoticeLost].
 type LoseNotice struct {
 	To     tracking.Address `json:"to"`
 	Number uint64           `json:"number"`

@@ -54,7 +54,7 @@ func (c *NoteTold) run(_ context.Context, k *Keeper, _ event.WeddingName) (Resul
 	return Result{NotFound: !k.w.Participants.NoteTold(c.Person, k.Now())}, nil
 }
 
-// Welcome is the command for [wedding.Wedding.Welcome].
+// Welcome is the command for [messaging.Messenger.Welcome].
 type Welcome struct {
 	Notify map[string]bool `json:"notify,omitempty"`
 	Loaded bool            `json:"loaded,omitempty"`

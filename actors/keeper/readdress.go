@@ -8,12 +8,12 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// Readdress asks a participant again at a corrected address; see [wedding.Wedding.Readdress].
+// Readdress asks a participant again at a corrected address; see [messaging.Reminder.Readdress].
 type Readdress struct {
 	Participant string           `json:"participant"`
 	Wrong       tracking.Address `json:"wrong,omitzero"`
 	Right       tracking.Address `json:"right"`
-	// Owner replaces Participant in the supplier's other weddings; see [wedding.Wedding.Follow].
+	// Owner replaces Participant in the supplier's other weddings; see [messaging.Reminder.Follow].
 	Owner facts.Owner `json:"owner,omitempty"`
 }
 

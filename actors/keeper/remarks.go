@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 )
 
-// ReadRemarks marks remarks as read; see [wedding.Wedding.ReadRemarks].
+// ReadRemarks marks remarks as read; see [answers.Remarks.MarkRead].
 type ReadRemarks struct {
 	Person string `json:"person,omitempty"`
 	UpTo   uint64 `json:"upTo"`
@@ -48,7 +48,7 @@ func (c *WithdrawDecline) run(ctx context.Context, k *Keeper, _ event.WeddingNam
 }
 
 // AddRemark stores what a person has written. It sets the time if that is missing or in the future, and returns the errors of
-// [wedding.Wedding.AddRemark].
+// [answers.Book.AddRemark].
 func (s *Service) AddRemark(ctx context.Context, id string, r answers.Remark) error {
 	if now := s.Now(); r.At.IsZero() || r.At.After(now) {
 		r.At = now

@@ -29,7 +29,7 @@ type Reply struct {
 	Plain *PlainYes `json:"plain,omitempty"`
 }
 
-// PlainYes has what [wedding.Wedding.Acknowledge] needs if a yes does not count.
+// PlainYes has what [messaging.Reminder.Acknowledge] needs if a yes does not count.
 type PlainYes struct {
 	Remark answers.Remark   `json:"remark"`
 	From   tracking.Address `json:"from"`

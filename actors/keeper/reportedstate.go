@@ -17,12 +17,12 @@ func ChannelOf(prefix, id string) string {
 	return prefix + id
 }
 
-// ReportsStates reports whether a mapping asks for the mirrored states of a wedding's participants.
+// ReportsStates reports whether a mapping asks for the states of a wedding's participants.
 func (s *Service) ReportsStates(agency, id string) bool {
 	return s.Registry.Asks(ChannelOf(event.PlannerChannelOf(agency), id), event.ParticipantChanged)
 }
 
-// reportStates adds the notices that a product needs to mirror the participants. They are stored with the change that
+// reportStates adds the notices that tell a product the participants' states. They are stored with the change that
 // causes them, whichever command that is.
 func (k *Keeper) reportStates() {
 	if k.w.Private != nil || !k.ReportsStates(k.w.Agency, k.w.ID) {

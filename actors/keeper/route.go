@@ -23,8 +23,8 @@ type Routed struct {
 	Delivery *event.Delivery
 	Outcome  event.Outcome // set if the delivery has already finished
 	Reason   string
-	Deadline time.Time // set by Service.Route; see messaging.Verdict
-	Granted  bool      // set by Service.Route; see tracking.Recipient.Grant
+	Deadline time.Time // set by Intake.Route; see messaging.Verdict
+	Granted  bool      // set by Intake.Route; see tracking.Recipient.Grant
 }
 
 // Intake adds routed events to their weddings, and registers their deliveries there.

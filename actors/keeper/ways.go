@@ -16,8 +16,8 @@ import (
 // memory. If it differs from [wedding.Entry.Ways], the wedding must compare its participants again.
 func (d *Directory) Ways(e *wedding.Entry) string {
 	var text strings.Builder
-	if d.ReportsStates(e.Agency, e.ID) { // a new mapping gets the current mirrored states
-		text.WriteString("mirrored\n")
+	if d.ReportsStates(e.Agency, e.ID) { // a new mapping gets the current states
+		text.WriteString("mirrored\n") // stored hashes depend on this text
 	}
 	d.writeDestinations(&text, e.Channels)
 	for _, key := range e.Owners {

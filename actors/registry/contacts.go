@@ -16,7 +16,7 @@ import (
 
 const contactPrefix = "contact."
 
-// Contact is the stored record of a person or a business. Only actors.Contacts writes it.
+// Contact is the stored record of a person or a business. Only contacts.Service writes it.
 //
 // Once it is reconciled, each address is only in an integration's settings, where every release looks for it.
 // The links are here and not in the integrations and mappings, because earlier releases drop unknown fields.

@@ -5,7 +5,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
-// Verify returns the person and the version of a token. It returns [ErrNotFound] unless the token is valid for a current participant
+// Verify returns the person and the version of a token. It returns [facts.ErrNotFound] unless the token is valid for a current participant
 // or recipient.
 func (w *Wedding) Verify(token string) (key string, version uint64, err error) {
 	return w.Signer().Verify(token, w.Tracker().PersonKeys())

@@ -83,9 +83,9 @@ func (bs bookings) nameFor(stated string, owner facts.Owner) string {
 // isOthers reports whether another supplier has a booking, or has stated it and left.
 func (bs bookings) isOthers(name string, owner facts.Owner) bool {
 	author := facts.Owner(event.OwnerOfTenant(bs.facts[name].Current().Author))
-	held := slices.Contains(bs.team.BookingsOf(owner), name)
+	owned := slices.Contains(bs.team.BookingsOf(owner), name)
 	return slices.ContainsFunc(bs.team, func(p *team.Participant) bool {
-		stated := !held && p.Owner.Includes(author)
+		stated := !owned && p.Owner.Includes(author)
 		return !maps.Equal(p.Owner, owner) && (stated || slices.Contains(p.Bookings, name))
 	})
 }

@@ -301,7 +301,7 @@ func TestACancellationSeparatesASharedBooking(t *testing.T) {
 	s.wantAbsent()
 }
 
-func TestAnEarlierCancellationIsMirroredAfterTheUpgrade(t *testing.T) {
+func TestAnEarlierCancellationIsReportedAfterTheUpgrade(t *testing.T) {
 	t.Parallel()
 	s := duetStage(t)
 	wantReports := func(want int) {

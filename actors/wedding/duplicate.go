@@ -72,7 +72,7 @@ func (w *Wedding) forgetDuplicates(unwanted func(id string) bool) {
 }
 
 // NoteMisled flags the participants whom a duplicate is about to send away by being deleted. Nothing will record when they read that,
-// so only [Wedding.NoteTold] clears the flag.
+// so only [team.Team.NoteTold] clears the flag.
 func (w *Wedding) NoteMisled(duplicate *Wedding, people []string) {
 	for _, p := range w.Participants.Active() {
 		hears := slices.ContainsFunc(duplicate.Recipients.Reaching(p), func(r *tracking.Recipient) bool { return r.Personal })
@@ -101,7 +101,7 @@ func (w *Wedding) Inherit(duplicate *Wedding, people []string) {
 	}
 }
 
-// Relinquish removes the people whom another wedding has inherited, in such a way that [Wedding.TellRemoved] notifies only their systems.
+// Relinquish removes the people whom another wedding has inherited, in such a way that [messaging.Messenger.TellRemoved] notifies only their systems.
 func (w *Wedding) Relinquish(people []string, now time.Time) {
 	for _, p := range w.Participants {
 		key := p.PersonKey()

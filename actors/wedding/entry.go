@@ -158,7 +158,7 @@ type Query struct {
 	Limit      int               // 0 means no limit
 }
 
-// MayBeUpcoming reports false if the entry shows that [Wedding.Upcoming] would. It saves reading the stored wedding.
+// MayBeUpcoming reports false if the entry shows that [brief.Snapshot.Upcoming] would. It saves reading the stored wedding.
 func (e *Entry) MayBeUpcoming(now time.Time, days int) bool {
 	start := facts.ParseMoment(e.Start)
 	if start.AllDay || len(e.Days) > 0 { // the entry has no time zone
@@ -167,7 +167,7 @@ func (e *Entry) MayBeUpcoming(now time.Time, days int) bool {
 	return e.Day() <= now.Add(time.Hour).In(start.Location()).AddDate(0, 0, days).Format(time.DateOnly) // the clocks may change
 }
 
-// MayNeedPlanner reports whether the stored wedding has a cause for [Wedding.Attention] other than an unread remark. Unlike that, it
+// MayNeedPlanner reports whether the stored wedding has a cause for [readiness.Checker.Attention] other than an unread remark. Unlike that, it
 // is cheap enough for each save. A missing address, or one that another wedding has found unreachable, does not show in the stored wedding.
 func (w *Wedding) MayNeedPlanner() bool {
 	for _, p := range w.Participants {

@@ -31,7 +31,7 @@ func (w *Wedding) Report(m *messaging.Report, now time.Time) messaging.Effect {
 // Rows returns a row for each participant, other person and system, with problems first.
 func (w *Wedding) Rows(dir Directory) []messaging.Row { return w.Table().Rows(w.Bind(dir)) }
 
-// ReportStates adds a notice for each participant whose [Standing] differs from the one last reported. If there is no room for more
+// ReportStates adds a notice for each participant whose [messaging.ReportedState] differs from the one last reported. If there is no room for more
 // notices, a later call continues.
 func (w *Wedding) ReportStates(dir Directory, now time.Time) {
 	if w.Reported == nil {
@@ -71,7 +71,7 @@ func (w *Wedding) DelayRecipients(dir Directory) (all []tracking.Address) {
 	return all
 }
 
-// reportScope identifies where the wedding's mirrored states are reported. Those of another scope may never have reached the product's
+// reportScope identifies where the participants' states are reported. Those of another scope may never have reached the product's
 // copy of this wedding, because it has since been merged, moved to another agency or restored.
 func (w *Wedding) reportScope(restores int) string {
 	return facts.Hash(fmt.Sprintln(w.ID, w.Aliases, w.Agency, restores))

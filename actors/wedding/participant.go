@@ -144,7 +144,7 @@ func (w *Wedding) readmit(p *team.Participant) {
 }
 
 // NoteRemoved keeps track of the people on an earlier roster who have left, and of the roles that they leave vacant. Call it after
-// each change of the participants; see [Wedding.Roster].
+// each change of the participants; see [team.Team.Roster].
 func (w *Wedding) NoteRemoved(earlier []team.Participant, now time.Time) {
 	for i := range earlier {
 		p := &earlier[i]

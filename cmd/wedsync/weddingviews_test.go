@@ -90,7 +90,7 @@ func TestViewsOfWeddings(t *testing.T) {
 	must(o.PatchWedding(t.Context(), "wed_1", api.WeddingChanges{Start: day(4)}, api.PatchOptions{}))
 	agree("('Gone','unreachable') ('Rosa','unreachable') ('Uwe','unreachable')")
 	o.expect("", "weddings confirm wed_1 41", exitOK)
-	must(nil, o.node.System.Weddings().RemoveParticipant(t.Context(), "wed_1", "43"))
+	must(nil, o.node.System.Weddings().Dismiss(t.Context(), "wed_1", "43", nil))
 	agree("('Uwe','unreachable')")
 
 	t.Log("A supplier who has cancelled her booking is not confirmed, even after she has acknowledged that.")

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
@@ -98,7 +99,7 @@ func (d *plannerDesk) followAddress(vendor string, reach contract.Reach, id, add
 	quoted, err := json.Marshal(address)
 	must(t, err)
 	row := into[messaging.Row](t, d.act("PUT", "weddings/w"+id+"/recipients/"+id+"/address", `{"address":`+string(quoted)+`}`))
-	must(t, d.weddings.MarkUnreachable(t.Context(), reach.Kind, address, event.ReasonBounced))
+	must(t, d.weddings.Suppressions().Add(t.Context(), suppression.Address{Kind: reach.Kind, To: address}, event.ReasonBounced))
 	d.awaitRow("w"+id, id, tracking.Unreachable)
 
 	person := `{"person":` + string(quoted) + `}`

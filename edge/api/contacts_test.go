@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
@@ -327,7 +328,7 @@ func TestContactLeavesTheAdminsSetupAlone(t *testing.T) {
 	if p := d.do(t, "PATCH", contactPath("v1"), `{"addresses":[]}`).problem(t); !strings.Contains(p.Detail, "integration hof") {
 		t.Errorf("removing the admin's address: %s", p.Detail)
 	}
-	must(t, d.weddings.MarkUnreachable(t.Context(), "email", "chef@hof.example", "bounced"))
+	must(t, d.weddings.Suppressions().Add(t.Context(), suppression.Address{Kind: "email", To: "chef@hof.example"}, "bounced"))
 	d.wantAddresses("v1", "email:info@hof.example, email:chef@hof.example bounced")
 	d.do(t, "DELETE", contactPath("v1"), "")
 	if after := d.routing(); after != before {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
@@ -87,7 +88,7 @@ func TestPlannerAddsAndCorrectsAddresses(t *testing.T) {
 	into[messaging.Row](t, d.act("PUT", path, `{"address":"rosa@flowers.exmaple"}`))
 	d.awaitRow("c1", "florist", tracking.Delivered)
 	for _, address := range []string{"rosa@flowers.exmaple", "rosa@flowers.example"} {
-		must(t, d.weddings.MarkUnreachable(t.Context(), "email", address, "bounced"))
+		must(t, d.weddings.Suppressions().Add(t.Context(), suppression.Address{Kind: "email", To: address}, "bounced"))
 	}
 	d.awaitRow("c1", "florist", tracking.Unreachable)
 

@@ -191,7 +191,7 @@ func TestCalendarShowsStrangerOnlyWhatSheStated(t *testing.T) {
 	}
 	n.state(t, nil, hers, "timeline.updated", `{"coupleId":"k8","venue":"Elsewhere"}`)
 	second := stranger.entry(feed, "Secret", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence)
-	must(t, n.engine.Weddings().RemoveParticipant(t.Context(), "k8", "33"))
+	must(t, n.engine.Weddings().Dismiss(t.Context(), "k8", "33", nil))
 	if got := stranger.entry(feed, "Guess", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence); got != second {
 		t.Errorf("the entry went from %s to %s", second, got)
 	}

@@ -198,7 +198,7 @@ func TestInvalidLinksLookAlike(t *testing.T) {
 			}
 		}
 	}
-	must(t, s.engine.Weddings().RemoveParticipant(t.Context(), "c1", s.row("dj").ID))
+	must(t, s.engine.Weddings().Dismiss(t.Context(), "c1", s.row("dj").ID, nil))
 	for _, path := range []string{removed[:len(removed)-4], link[:len(link)-4], link + "/more", "/c/", "/c/YzE", "/c/YzI" + link[6:], "/c/%00%ff", "/c/Kj4.AA"} {
 		gone(path)
 	}

@@ -16,7 +16,7 @@
 //   - Sessions and the planner's branding are stored by [access.Sessions].
 //   - Confirmation codes and unconfirmed addresses are stored in [Codes].
 //   - [Calendars] stores the channel patterns of each owner's newest link, which apply to all of the owner's
-//     sessions. It also stores each owner's feed URL. The weddings in a feed come from [actors.Weddings].
+//     sessions. It also stores each owner's feed URL. The weddings in a feed come from [weddings.Client].
 //
 // datasubject.go searches these stores for exports and erasures. A new store must be added there.
 //

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics"
@@ -116,7 +117,7 @@ func TestVerifyingAgainClearsTheMark(t *testing.T) {
 	s := newScene(t)
 	flora := s.visitor(t, "flora", viaPlanner)
 	for reason, text := range map[string]string{event.ReasonBounced: "could not be delivered", event.ReasonUnsubscribed: "You have unsubscribed"} {
-		must(t, s.engine.Weddings().MarkUnreachable(t.Context(), "email", "flora@example.com", reason))
+		must(t, s.engine.Weddings().Suppressions().Add(t.Context(), suppression.Address{Kind: "email", To: "flora@example.com"}, reason))
 		flora.get(home).shows(t, "We cannot reach you at flora@example.com", text)
 		flora.get("/portal/notify").shows(t, text, "Verify again")
 		flora.post("/portal/notify/flora/verify", nil).shows(t, "We have sent a code to flora@example.com", text)

@@ -31,7 +31,7 @@ func (l lang) catalog() *wording.Catalog { return wording.In(string(l)) }
 // say translates an English phrase and formats it.
 func (l lang) say(phrase string, args ...any) string { return l.catalog().Say(phrase, args...) }
 
-// label returns the label of the fact with a name, such as wedding.FactPlace.
+// label returns the label of the fact with a name, such as facts.Place.
 func (l lang) label(fact string) string {
 	for _, f := range wording.Facts() {
 		if f.Name == fact {

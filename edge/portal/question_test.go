@@ -99,7 +99,7 @@ func TestARemovedSuppliersLinkExplainsAndShowsNothing(t *testing.T) {
 	dj, link := s.visitor(t, "dj", ""), s.page("dj")
 	feed, form := dj.feed(), dj.get(link).press(t, "confirm", "")
 	dj.lists(feed, "Anna & Jonas")
-	must(t, s.engine.Weddings().RemoveParticipant(t.Context(), "c1", s.row("dj").ID))
+	must(t, s.engine.Weddings().Dismiss(t.Context(), "c1", s.row("dj").ID, nil))
 	s.state(t, nil, "supplier:dashboard:flora", "timeline.updated", `{"coupleId":"c1","venue":"Seehaus"}`)
 	for _, page := range []response{dj.get(link), dj.post(link, form)} {
 		page.refused(t, http.StatusGone, "nicht mehr eingeplant", "Lindenhof Weddings")

@@ -18,7 +18,7 @@ const unsubscribePath = "/unsubscribe"
 
 // subscription is the state of one mailbox.
 type subscription struct {
-	tag     uint64 // see wedding.MailboxTag
+	tag     uint64 // see answers.MailboxTag
 	address string // masked, because the link may have been forwarded
 	methods []tracking.Method
 	stopped bool

@@ -44,7 +44,7 @@ type listing struct {
 	postponed bool // the wedding has no date, and Start is its former one
 }
 
-// reader is [actors.Weddings.ReadEach] or [actors.Weddings.ReadIntact].
+// reader is [weddings.Client.ReadEach] or [weddings.Client.ReadIntact].
 type reader func(*weddings.Client, context.Context, []*wedding.Entry, func(int, *wedding.Wedding)) error
 
 // weddingsOf returns the weddings that a calendar's owner may see, earliest first. If wanted is not nil, it selects

@@ -57,7 +57,7 @@ func TestALinkFollowsOnlyTheVersionOfItsWedding(t *testing.T) {
 	follows(florist)
 	follows(band)
 
-	if err := n.weddings.RemoveParticipant(t.Context(), "w7", "5"); err != nil {
+	if err := n.weddings.Dismiss(t.Context(), "w7", "5", nil); err != nil {
 		t.Fatal(err)
 	}
 	if r := florist.mustNext(); r.GetPush().GetUnsubscribe().GetCode() != ws.UnsubscribeRevoked {

@@ -177,7 +177,7 @@ func TestListsFollowTheirWeddings(t *testing.T) {
 
 	n.check(n.weddings.Merge(ctx, "a", n.get("b")))
 	florist.await("a", "c")
-	n.check(n.weddings.RemoveParticipant(ctx, "a", "5"))
+	n.check(n.weddings.Dismiss(ctx, "a", "5", nil))
 	florist.await("c")
 	n.check(n.weddings.Assign(ctx, "c", ""))
 	agency.await()

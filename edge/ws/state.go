@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ws/internal/livelist"
 )
 
-// Weddings provides the records that state channels present. Lists also need Find, WatchKey and WatchIndex of actors.Weddings.
+// Weddings provides the records that state channels present. Lists also need Find, WatchKey and WatchIndex of weddings.Client.
 type Weddings interface {
 	livelist.Source
 	present.RowLister

@@ -217,7 +217,7 @@ func TestWeddingChannelViewers(t *testing.T) {
 	if v := viewIn(t, planner.nextData()); len(v.Conflicts) != 0 {
 		t.Errorf("the planner still sees %+v", v.Conflicts)
 	}
-	if err := n.weddings.RemoveParticipant(t.Context(), "w7", "5"); err != nil {
+	if err := n.weddings.Dismiss(t.Context(), "w7", "5", nil); err != nil {
 		t.Fatal(err)
 	}
 	band.ok(fmt.Sprintf(`"refresh":{"token":%q}`, viewerToken(t, supplier("6"))))

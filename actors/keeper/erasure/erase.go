@@ -59,7 +59,7 @@ type Erase struct {
 	Finish func(context.Context) error
 	// CountWeddings, if not nil, receives the numbers of removed and remaining weddings that mention the subject.
 	CountWeddings func(removed, left int)
-	// Subject, if not nil, is the result of Weddings.Subject for this selection. The stored weddings are then not all read again.
+	// Subject, if not nil, is the result of weddings.Client.Subject for this selection. The stored weddings are then not all read again.
 	Subject *privacy.Subject
 }
 

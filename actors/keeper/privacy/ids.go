@@ -13,14 +13,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
-// RelatedIDs returns the IDs of the wedding that a caller means by id, beginning with id. It also returns the
-// keys of the stored wedding and of those that point to it.
-func (s *Service) RelatedIDs(ctx context.Context, id string) (ids, keys []string, err error) {
-	return s.relatedIDs(ctx, &Subject{}, id)
-}
-
-// relatedIDs implements RelatedIDs, and makes the subject's candidates cover the result. It reads the store again only if
-// the index lacks one of the IDs.
+// relatedIDs returns the IDs of the wedding that a caller means by id, beginning with id, and the keys of the stored wedding and of
+// those that point to it. It makes the subject's candidates cover the result, and reads the store again only if the index lacks one of
+// the IDs.
 func (s *Service) relatedIDs(ctx context.Context, who *Subject, id string) (ids, keys []string, err error) {
 	s.seekIDs(who, id)
 	if e := s.Weddings.Index.Lookup(id); e != nil {

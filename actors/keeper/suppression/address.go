@@ -8,7 +8,7 @@ import (
 // Address is an email address or a phone number, as one owner's accounts use it.
 type Address struct {
 	Owner string // empty for the installation's accounts
-	Kind  string // the kind of a wedding.Method
+	Kind  string // the kind of a tracking.Method
 	To    string
 }
 

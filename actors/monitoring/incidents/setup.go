@@ -50,7 +50,7 @@ func (x *Finder) messagingAgencies(ctx context.Context, f *alerts.Facts) (agenci
 	return agencies
 }
 
-// getsMessages reports whether an owner, in the form of [wedding.Owner.String], is a supplier with an address.
+// getsMessages reports whether an owner, in the form of [facts.Owner.String], is a supplier with an address.
 func (x *Finder) getsMessages(owner string) bool {
 	for variable := range strings.SplitSeq(owner, ",") {
 		if id, ok := strings.CutPrefix(variable, facts.SupplierVar+"="); ok {

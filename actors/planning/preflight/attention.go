@@ -15,7 +15,7 @@ import (
 // spareCandidates is how many more weddings than its limit Attention reads at a time, because some turn out to need nothing.
 const spareCandidates = 20
 
-// Attention returns the first weddings that need the planner, whatever their dates; see [wedding.Wedding.Attention]. more reports
+// Attention returns the first weddings that need the planner, whatever their dates; see [readiness.Checker.Attention]. more reports
 // whether there may be others than these limit.
 func (c Checker) Attention(ctx context.Context, limit int) (all []*readiness.Readiness, more bool, err error) {
 	return c.attention(ctx, limit, true)

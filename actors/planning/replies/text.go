@@ -113,7 +113,7 @@ func (s *sender) hadLastMessage(signal *contract.Signal, at *membership) bool {
 	})
 }
 
-// confirm records a yes to the values of a version, if the person has the current ones; see [wedding.Wedding.Acknowledge].
+// confirm records a yes to the values of a version, if the person has the current ones; see [messaging.Reminder.Acknowledge].
 func (s *sender) confirm(ctx context.Context, signal *contract.Signal, at *membership, version uint64) (bool, error) {
 	row := &at.row
 	askedAgain := row.State == tracking.Declined && len(row.Missing) == 0 && at.w.Book().Question(row.Person, s.Now()).NewDate

@@ -20,14 +20,14 @@ func (c *Client) Rows(w *wedding.Wedding) []messaging.Row { return w.Rows(c.s.Di
 // Directory returns the current ways to reach people. It caches what it finds, so use it for one request.
 func (c *Client) Directory() wedding.Directory { return c.s.Directory() }
 
-// Open returns the wedding, the person and the version of a token. It returns wedding.ErrNotFound for a token that is
+// Open returns the wedding, the person and the version of a token. It returns facts.ErrNotFound for a token that is
 // not valid.
 func (c *Client) Open(ctx context.Context, token string) (w *wedding.Wedding, person string, version uint64, err error) {
 	return c.s.Open(ctx, token)
 }
 
 // Answer records a person's answer to the facts of a version, and sets its time. It returns the errors of
-// [wedding.Wedding.Answer], or an *event.FieldError if the comment is too long.
+// [answers.Book.Answer], or an *event.FieldError if the comment is too long.
 func (c *Client) Answer(ctx context.Context, id, person string, version uint64, a answers.Answer) error {
 	if n := utf8.RuneCountInString(a.Comment); n > answers.MaxCommentChars {
 		return &event.FieldError{Field: "comment", Reason: fmt.Sprintf("has %d characters; the maximum is %d", n, answers.MaxCommentChars)}
@@ -36,13 +36,13 @@ func (c *Client) Answer(ctx context.Context, id, person string, version uint64, 
 	return c.s.Command(ctx, id, &keeper.Reply{Person: person, Version: version, Answer: a})
 }
 
-// AskAgain sends a participant the current facts now. It returns the errors of [wedding.Wedding.AskAgain].
+// AskAgain sends a participant the current facts now. It returns the errors of [messaging.Reminder.AskAgain].
 func (c *Client) AskAgain(ctx context.Context, id, participant string) error {
 	return c.s.Command(ctx, id, &keeper.AskAgain{Participant: participant})
 }
 
 // AddRemark stores what a person has written. It sets the time if that is missing or in the future, and returns the errors of
-// [wedding.Wedding.AddRemark].
+// [answers.Book.AddRemark].
 func (c *Client) AddRemark(ctx context.Context, id string, r answers.Remark) error {
 	return c.s.AddRemark(ctx, id, r)
 }
@@ -64,7 +64,7 @@ func (c *Client) ReadRemarks(ctx context.Context, id, person string, upTo uint64
 	return c.s.Command(ctx, id, &keeper.ReadRemarks{Person: person, UpTo: upTo})
 }
 
-// WithdrawDecline forgets a person's decline. It returns wedding.ErrNotFound if there is none.
+// WithdrawDecline forgets a person's decline. It returns facts.ErrNotFound if there is none.
 func (c *Client) WithdrawDecline(ctx context.Context, id, person string) error {
 	return c.s.Command(ctx, id, &keeper.WithdrawDecline{Person: person})
 }

@@ -40,7 +40,7 @@ func (c *Client) Assign(ctx context.Context, id, agency string) error {
 	return nil
 }
 
-// Get returns a copy of a stored wedding, or wedding.ErrNotFound. It starts no actor.
+// Get returns a copy of a stored wedding, or facts.ErrNotFound. It starts no actor.
 func (c *Client) Get(ctx context.Context, id string) (*wedding.Wedding, error) {
 	return c.s.Get(ctx, id)
 }
@@ -113,7 +113,7 @@ func (c *Client) WatchIndex(changed func(before, after *wedding.Entry)) (stop fu
 	return c.s.Index.Watch(changed)
 }
 
-// DismissConflict hides the conflict about a fact, or else the problem with that name. It returns wedding.ErrNotFound if there is none.
+// DismissConflict hides the conflict about a fact, or else the problem with that name. It returns facts.ErrNotFound if there is none.
 func (c *Client) DismissConflict(ctx context.Context, id, fact string) error {
 	return c.s.Command(ctx, id, &keeper.DismissConflict{Fact: fact})
 }

@@ -52,7 +52,7 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 	}
 }
 
-// DeleteVersion calls Delete if the wedding has the given version. Otherwise it changes nothing and returns wedding.ErrChanged.
+// DeleteVersion calls Delete if the wedding has the given version. Otherwise it changes nothing and returns facts.ErrChanged.
 // Notifying the participants takes a moment, during which patches wait.
 func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version uint64) error {
 	if err := c.commandAt(ctx, w.Name().String(), &version, &keeper.Close{}); err != nil {

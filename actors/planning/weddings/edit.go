@@ -54,7 +54,7 @@ type PreparedEdit struct {
 	base  *wedding.Wedding // from which it was made, or nil
 }
 
-// Draft returns the events for an edit of w. It returns the errors of [wedding.Wedding.Announce], [wedding.Screener.CheckAuthor]
+// Draft returns the events for an edit of w. It returns the errors of [editing.Editor.Announce], [wedding.Screener.CheckAuthor]
 // and Edit.Prepare, or ErrNoChannel.
 func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	d.base = w

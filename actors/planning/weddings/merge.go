@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
-// MergeVersion calls Merge if the wedding has the given version. Otherwise it changes nothing and returns wedding.ErrChanged.
+// MergeVersion calls Merge if the wedding has the given version. Otherwise it changes nothing and returns facts.ErrChanged.
 func (c *Client) MergeVersion(ctx context.Context, id string, version uint64, duplicate *wedding.Wedding) error {
 	return c.merge(ctx, id, &version, duplicate)
 }

@@ -17,12 +17,12 @@ import (
 )
 
 // NoteTold notes that the planner has personally told a supplier whether the supplier is needed. It returns
-// wedding.ErrNotFound if the person has never been a participant.
+// facts.ErrNotFound if the person has never been a participant.
 func (c *Client) NoteTold(ctx context.Context, id, person string) error {
 	return c.s.Command(ctx, id, &keeper.NoteTold{Person: person})
 }
 
-// RemovedRows returns the rows of removed participants; see [wedding.Wedding.RemovedRows]. There are none once the wedding is over.
+// RemovedRows returns the rows of removed participants; see [messaging.Table.RemovedRows]. There are none once the wedding is over.
 func (c *Client) RemovedRows(w *wedding.Wedding) []messaging.Row {
 	if w.Snapshot().Over(c.s.Now()) {
 		return nil
@@ -34,11 +34,6 @@ func (c *Client) RemovedRows(w *wedding.Wedding) []messaging.Row {
 // if a limit is exceeded.
 func (c *Client) SetParticipant(ctx context.Context, id string, p team.Participant) error {
 	return c.s.Command(ctx, id, &keeper.SetParticipant{Participant: p})
-}
-
-// RemoveParticipant removes a participant. It returns wedding.ErrNotFound if there is none.
-func (c *Client) RemoveParticipant(ctx context.Context, id, participant string) error {
-	return c.Dismiss(ctx, id, participant, nil)
 }
 
 // Dismiss removes a participant. If notify is not nil, it decides whether the participant is notified.
@@ -83,7 +78,7 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 // Readdress marks a participant's new contact as reachable and sends the current facts of this and the participant's other upcoming
 // weddings there. The registry must already have the contact.
 // old is the method that it replaces, or has only the integration. Readdress returns the errors of
-// [wedding.Wedding.AskAgain].
+// [messaging.Reminder.AskAgain].
 func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *team.Participant, old tracking.Method, contact string) error {
 	for _, m := range c.Directory().Methods(w, p) {
 		entry, ok := c.s.Registry.Lookup(m.Integration)
@@ -134,7 +129,7 @@ func (c *Client) OwnerOf(channel string) facts.Owner {
 	return owner
 }
 
-// Welcome sets whether each of some participants is notified; see [wedding.Wedding.Welcome]. It returns wedding.ErrNotFound
+// Welcome sets whether each of some participants is notified; see [messaging.Messenger.Welcome]. It returns facts.ErrNotFound
 // if there is no such wedding.
 func (c *Client) Welcome(ctx context.Context, id string, notify map[string]bool, loaded bool) error {
 	return c.s.Command(ctx, id, &keeper.Welcome{Notify: notify, Loaded: loaded})

@@ -16,7 +16,7 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 	return c.checker().Check(ctx, days, healths)
 }
 
-// Attention returns the first weddings that need the planner, whatever their dates; see [wedding.Wedding.Attention]. more reports
+// Attention returns the first weddings that need the planner, whatever their dates; see [readiness.Checker.Attention]. more reports
 // whether there may be others than these limit.
 func (c *Client) Attention(ctx context.Context, limit int) (all []*readiness.Readiness, more bool, err error) {
 	return c.checker().Attention(ctx, limit)

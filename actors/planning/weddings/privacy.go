@@ -3,19 +3,12 @@ package weddings
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 )
 
-// Subjects returns the data subjects for a wedding's ID or, if person is set, for an address. country applies to a
-// number without a country code. It reads all stored weddings, and returns an *event.FieldError for an invalid or ambiguous subject.
-// The subjects of an agency's Client are limited to that agency.
-func (c *Client) Subjects(ctx context.Context, id, person, country string) ([]*event.DataSubject, error) {
-	who, err := c.Subject(ctx, id, person, country)
-	return who.All, err
-}
-
-// Subject returns the result of [Client.Subjects] with the weddings that may mention it, for one erasure or export.
+// Subject returns the data subjects for a wedding's ID or, if person is set, for an address, with the weddings that may mention them.
+// It is for one erasure or export. country applies to a number without a country code. It returns an *event.FieldError for an invalid
+// or ambiguous subject. The subjects of an agency's Client are limited to that agency.
 func (c *Client) Subject(ctx context.Context, id, person, country string) (*privacy.Subject, error) {
 	return privacy.New(c.s).Subject(ctx, c.agency, id, person, country)
 }

@@ -21,7 +21,7 @@ type Patched struct {
 }
 
 // Publish publishes a prepared edit's events on each of its channels. It creates the wedding if version is 0. It publishes
-// nothing and returns wedding.ErrChanged if the wedding has another version.
+// nothing and returns facts.ErrChanged if the wedding has another version.
 func (c *Client) Publish(ctx context.Context, id string, version uint64, d PreparedEdit) (Patched, error) {
 	if len(d.Events) == 0 || len(d.Channels) == 0 {
 		return Patched{}, errors.New("a patch needs an event and a channel")
@@ -45,14 +45,8 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Prepa
 	return Patched{result.View, result.Published, result.Unsaved}, cmp.Or(err, result.Err())
 }
 
-// Patch publishes any events on each of the channels, under the conditions of [Client.Publish]; see [wedding.Wedding.Announce].
-func (c *Client) Patch(ctx context.Context, id string, version uint64, events []*event.Event, channels []string) (*wedding.View, []keeper.Published, error) {
-	p, err := c.Publish(ctx, id, version, PreparedEdit{Events: events, Channels: channels})
-	return p.View, p.Published, err
-}
-
-// SaveDraft gives a wedding the result of [wedding.Wedding.EditDraft], and changes w in the same way. A zero draft discards the
-// unsent changes. It returns wedding.ErrChanged if the wedding or its draft is no longer as in w.
+// SaveDraft gives a wedding the result of [editing.Editor.EditDraft], and changes w in the same way. A zero draft discards the
+// unsent changes. It returns facts.ErrChanged if the wedding or its draft is no longer as in w.
 func (c *Client) SaveDraft(ctx context.Context, w *wedding.Wedding, d editing.Draft) error {
 	if err := c.s.Command(ctx, w.Name().String(), &keeper.SaveDraft{Revision: w.Editor().DraftRevision(), Draft: d}); err != nil {
 		return err
@@ -74,7 +68,7 @@ func (c *Client) AwaitEarlierEdits(ctx context.Context, w *wedding.Wedding) erro
 	return c.s.AwaitRouted(ctx, &edited)
 }
 
-// PreviewPatch applies the events of a [Client.Patch] to w, which is the caller's copy of the wedding, and returns the
+// PreviewPatch applies the events of a [PreparedEdit] to w, which is the caller's copy of the wedding, and returns the
 // deliveries that the current mappings would send. It publishes and stores nothing.
 func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channels []string) (all []keeper.Notification) {
 	return c.s.Previewer().Patch(w, events, channels)

@@ -15,7 +15,7 @@ import (
 const reviewers = 32
 
 // Review notes that a planner has checked a wedding after a restore, and resumes its messages. It reports whether the
-// wedding was awaiting review, or returns wedding.ErrNotFound.
+// wedding was awaiting review, or returns facts.ErrNotFound.
 func (c *Client) Review(ctx context.Context, id string) (bool, error) {
 	result, err := c.s.Run(ctx, id, &keeper.Review{})
 	return result.Reviewed, cmp.Or(err, result.Err())

@@ -2,32 +2,14 @@ package weddings
 
 import (
 	"context"
-	"fmt"
-	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// MarkUnreachable notes that the installation's own accounts cannot reach an address. kind is the kind of a
-// wedding.Method. reason is bounced, complained, opted_out or unsubscribed; after any but the first, nothing more is
-// sent to the address.
-func (c *Client) MarkUnreachable(ctx context.Context, kind, to, reason string) error {
-	switch {
-	case !slices.Contains([]string{event.ReasonBounced, event.ReasonComplained, event.ReasonOptedOut, event.ReasonUnsubscribed}, reason):
-		return &event.FieldError{Field: "reason", Reason: fmt.Sprintf("%.80q is not one of bounced, complained, opted_out, unsubscribed", reason)}
-	case address.Key(to) == "":
-		return &event.FieldError{Field: "address", Reason: fmt.Sprintf("%.80q is neither an email address nor a phone number", to)}
-	}
-	return c.s.Suppressions.Add(ctx, suppression.Address{Kind: kind, To: to}, reason)
-}
-
-// MarkReachable undoes MarkUnreachable.
-func (c *Client) MarkReachable(ctx context.Context, kind, address string) error {
-	return c.s.Suppressions.Remove(ctx, suppression.Address{Kind: kind, To: address})
-}
+// Suppressions returns the addresses that are known to fail.
+func (c *Client) Suppressions() *suppression.List { return c.s.Suppressions }
 
 // MarkVerified ends the suppression of an address whose holder has entered a code that an integration sent there.
 func (c *Client) MarkVerified(ctx context.Context, integration, address string) error {

@@ -12,7 +12,7 @@ import (
 
 // The kinds of messages between the Clients of different nodes.
 const (
-	kindCommand = "actors.wedding"       // as JSON, or in binary form if weddings.IsFrequent
+	kindCommand = "actors.wedding"       // as JSON, or in binary form if keeper.IsFrequent
 	kindSaved   = "actors.wedding.saved" // a keeper.SaveResult
 )
 

@@ -35,7 +35,7 @@ func namesPerson(s *facts.Statement, key string) bool {
 }
 
 // Minor reports whether only changes that are minor for a person lie between a known value and the current one. known is in the form
-// of tracking.Recipient.Holds, and empty if there is no value. Ask only about a value that differs.
+// of tracking.Recipient.Delivered, and empty if there is no value. Ask only about a value that differs.
 func (bk *Book) Minor(key, name, known string) bool {
 	p := bk.People.Get(key)
 	if p == nil || p.Spared[name] == nil {

@@ -26,7 +26,7 @@ const (
 // is valid until the wedding changes.
 type Brief struct {
 	Need Need
-	// Facts has the current value of each stated fact, as in tracking.Recipient.Holds. It has either the start or the date, and only
+	// Facts has the current value of each stated fact, as in tracking.Recipient.Delivered. It has either the start or the date, and only
 	// the person's own bookings and items. It is empty if the person has been removed.
 	Facts map[string]facts.DeliveredValue
 

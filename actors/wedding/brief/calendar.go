@@ -45,8 +45,8 @@ func (b *Brief) CalendarValue() string {
 	return b.calendar
 }
 
-// CalendarHolds reports whether a calendar that was last sent the known CalendarValue needs no message of its own.
-func (b *Brief) CalendarHolds(known string) bool {
+// CalendarIsCurrent reports whether a calendar that was last sent the known CalendarValue needs no message of its own.
+func (b *Brief) CalendarIsCurrent(known string) bool {
 	return known == b.CalendarValue() || b.holdsLegacyCalendar(known)
 }
 

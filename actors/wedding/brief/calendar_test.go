@@ -21,10 +21,10 @@ func TestAnEntryInARoomFollowsTheVenue(t *testing.T) {
 	if got := b.Entries()[0].Place; got != "Cloister (Priory)" {
 		t.Errorf("the location is %q", got)
 	}
-	if b.CalendarHolds(former) {
+	if b.CalendarIsCurrent(former) {
 		t.Error("an entry with the former venue is not replaced")
 	}
-	if !b.CalendarHolds(roomOnly) {
+	if !b.CalendarIsCurrent(roomOnly) {
 		t.Error("an entry with only the room, as earlier releases sent it, causes a message")
 	}
 }
@@ -54,11 +54,11 @@ func TestAnEntryHasThePlaceOfTheCall(t *testing.T) {
 			t.Errorf("%s: the invitation has %q and the feed %q, want %q", person, mailed, listed, c.want)
 		}
 		former, _ := briefOf(person, c.legacy)
-		if b.CalendarHolds(former.CalendarValue()) {
+		if b.CalendarIsCurrent(former.CalendarValue()) {
 			t.Errorf("%s: a new place does not replace the entry", person)
 		}
 		sheet.Revised = false
-		if !b.CalendarHolds(former.CalendarValue()) {
+		if !b.CalendarIsCurrent(former.CalendarValue()) {
 			t.Errorf("%s: an upgrade causes a message", person)
 		}
 	}

@@ -108,15 +108,15 @@ func (fs Set) DeriveCancellations(owner Owner, bookings []string) {
 
 // cancellationMeaning returns the first stated cancellation of one booking that may mean another, confirmed one, or the zero Claim.
 func (fs Set) cancellationMeaning(owner Owner, cancelled, booking string) Claim {
-	held := fs[booking].Current()
-	if held.Value != Confirmed {
+	current := fs[booking].Current()
+	if current.Value != Confirmed {
 		return Claim{}
 	}
 	mayMean := lacksID(cancelled, owner) || lacksID(booking, owner)
 	for _, c := range slices.Backward(fs[cancelled].Claims) {
 		if c.Value == Confirmed {
 			mayMean = lacksID(cancelled, owner)
-		} else if mayMean && !c.Derived && c.Stamp.After(held.Stamp) {
+		} else if mayMean && !c.Derived && c.Stamp.After(current.Stamp) {
 			return c
 		}
 	}

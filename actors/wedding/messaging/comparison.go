@@ -201,7 +201,7 @@ func (cp *comparison) staleCalendar(r *tracking.Recipient, told []outreach.FactS
 	if r.Calendar == "" || !mayDiffer {
 		return false
 	}
-	return !cp.brief.CalendarHolds(r.Calendar) && !cp.brief.CalendarHolds(r.Updated)
+	return !cp.brief.CalendarIsCurrent(r.Calendar) && !cp.brief.CalendarIsCurrent(r.Updated)
 }
 
 // senders returns the roles whose channels reach the person. A person who has none is reached by the wedding's.

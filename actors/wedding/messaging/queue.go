@@ -26,7 +26,7 @@ const (
 	NoticeAnswered = "answered"
 	NoticeRemark   = "remark"
 	NoticeUpdate   = "update"
-	NoticeConflict = "conflict" // see Wedding.Alert
+	NoticeConflict = "conflict" // see wedding.Conflicts.Alert
 	NoticeStanding = "standing" // see Messenger.ReportStates
 	NoticeWebhook  = "webhook"  // see Messenger.ReadRecords
 
@@ -66,7 +66,7 @@ func (q Queue) Add(n Notice) {
 	n.At = n.At.UTC()
 	if len(*q.List) >= maxNotices { // the oldest entry of the same person is out of date
 		at := slices.IndexFunc(*q.List, func(old Notice) bool { return old.Person == n.Person && old.Update == nil && old.Standing == nil })
-		if at < 0 { // mirrored states take at most half of the room, unless weddings were merged
+		if at < 0 { // reported states take at most half of the room, unless weddings were merged
 			at = max(slices.IndexFunc(*q.List, func(old Notice) bool { return old.Standing == nil }), 0)
 		}
 		*q.List = slices.Delete(*q.List, at, at+1)

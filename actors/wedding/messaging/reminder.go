@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
@@ -79,22 +78,6 @@ func (rm *Reminder) Undelivered(key string, a tracking.Address) {
 		progress := rm.People.Reminders(key)
 		progress.Failed = collect.AppendNew(progress.Failed, a)
 	}
-}
-
-// ReminderLost notes that the vendor has reported the failure of a reminder that it had accepted.
-func (rm *Reminder) ReminderLost(to tracking.Address, reason string) {
-	r := rm.Recipients.Peek(to)
-	inFlight := tracking.LoseOpenNotices(r)
-	if !rm.Snapshot.Admits(r.Owner) && r.Farewell != nil {
-		r.Farewell = &tracking.RemovalStatus{State: tracking.Failed, Reason: reason}
-		return
-	}
-	key := rm.Tracker.PersonKey(r)
-	c := rm.Tracker.ContentOf(r, collect.AppendNew(rm.Book.RemindedFacts(key), inFlight...))
-	c.Correction = NoticeReminder // no pending delivery has finished
-	r.Lost(c)
-	r.Fail(c, event.Dead, reason)
-	rm.Undelivered(key, to)
 }
 
 // Remind takes the steps that are due for the participants who have not answered, and returns when the next one is.

@@ -159,19 +159,6 @@ func TestPostponementIsRemindedOfBeforeTheOldDate(t *testing.T) {
 	}
 }
 
-func TestLostReminder(t *testing.T) {
-	t.Parallel()
-	s := newFixture(t, 24*time.Hour, "email", "whatsapp", "sms")
-	s.fail(s.move(ceremony), "email1", event.Dead, "smtp_550")
-	s.runUntil(s.Now)
-	s.wantState("florist", tracking.Delivered)
-	s.reminder().ReminderLost(tracking.Address{Integration: "whatsapp1"}, "131026")
-	s.wantState("florist", tracking.Failed)
-	if s.runUntil(s.Now); s.steps() != "whatsapp1 sms1" {
-		t.Errorf("steps %q", s.steps())
-	}
-}
-
 func TestAskAgain(t *testing.T) {
 	t.Parallel()
 	s := newFixture(t, week, "email", "sms")

@@ -12,13 +12,13 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// The states that only a [MirroredState] has.
+// The states that only a [ReportedState] has.
 const (
 	stateUnconfirmed tracking.State = "unconfirmed" // NotNotified, StatePending or Delivered
 	stateRemoved     tracking.State = "removed"
 )
 
-// ReportedState is the part of a participant's row that a product mirrors in its own database. It leaves out the progress of
+// ReportedState is the part of a participant's row that a product keeps in its own database. It leaves out the progress of
 // deliveries, which changes several times with every message.
 type ReportedState struct {
 	Person   string         `json:"person"` // see Participant.PersonKey
@@ -41,11 +41,11 @@ type StateChange struct {
 // ReportedStates is what a wedding has reported about its participants.
 type ReportedStates struct {
 	Standings map[string]ReportedState `json:"standings,omitempty"` // by the participant's ID
-	Scope     string                   `json:"scope"`               // see Wedding.mirrorScope
+	Scope     string                   `json:"scope"`               // see wedding.Wedding.reportScope
 	Sequence  int64                    `json:"sequence"`
 }
 
-// ReportStates adds a notice for each participant whose mirrored state differs from the one last reported. If there is no room for
+// ReportStates adds a notice for each participant whose state differs from the one last reported. If there is no room for
 // more notices, a later call continues.
 //
 // restored is the time of a restore that awaits review, or zero. The product may then know more than the wedding, so only removals and
@@ -67,7 +67,7 @@ func (ms *Messenger) ReportStates(dir reach.Directory, m *ReportedStates, scope 
 	}
 }
 
-// currentStates returns the mirrored state and the answer of each participant who is active or was last reported as active, by ID.
+// currentStates returns the state and the answer of each participant who is active or was last reported as active, by ID.
 func (ms *Messenger) currentStates(dir reach.Directory, m *ReportedStates) (map[string]ReportedState, map[string]*answers.Answer) {
 	states, answerOf := map[string]ReportedState{}, map[string]*answers.Answer{}
 	for id, reported := range m.Standings {
@@ -119,7 +119,7 @@ func (m *ReportedStates) Recover(scope string) {
 	}
 }
 
-// doubt makes the wedding report a participant's mirrored state again. No current mirrored state has an empty Need.
+// doubt makes the wedding report a participant's state again. No current state has an empty Need.
 func (m *ReportedStates) doubt(id string) {
 	s := m.Standings[id]
 	s.Need = ""

@@ -106,7 +106,7 @@ func (ms *Messenger) personLags(r *tracking.Recipient) bool {
 		return true
 	}
 	b := ms.Tracker.BriefAt(r)
-	if b.EntriesCanDrift() && !b.CalendarHolds(r.Calendar) {
+	if b.EntriesCanDrift() && !b.CalendarIsCurrent(r.Calendar) {
 		return true
 	}
 	// a filter can only prevent a pending message

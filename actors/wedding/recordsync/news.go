@@ -30,7 +30,7 @@ func (s System) News(w *record.Wedding, written []event.Fact) *event.WeddingSumm
 			sum.Cleared = append(sum.Cleared, change.Fact)
 		}
 	}
-	returned := s.Recipient.Record.Marked && w.Status == record.Planned && s.held(facts.Status) != facts.Cancelled && len(sum.Changes) == 0
+	returned := s.Recipient.Record.Marked && w.Status == record.Planned && s.delivered(facts.Status) != facts.Cancelled && len(sum.Changes) == 0
 	if len(s.Recipient.Delivered) == 0 || returned {
 		sum.Occasion, sum.Changes = event.Introduction, all
 	}
@@ -47,18 +47,18 @@ func (s System) Farewell() *event.WeddingSummary {
 		if len(s.Recipient.Record.Mapped[s.storedAs(name)]) > 0 { // a mapping has hidden the real value
 			return ""
 		}
-		return s.local(name, s.held(name))
+		return s.local(name, s.delivered(name))
 	}
 	return &event.WeddingSummary{Couple: told(facts.Couple), Start: told(facts.Start), Occasion: event.Removal, Withdrawn: true}
 }
 
 // isNews reports whether the system may lack a value.
 func (s System) isNews(f event.Fact) bool {
-	held := s.Recipient.Delivered[f.Name]
+	delivered := s.Recipient.Delivered[f.Name]
 	if f.Name == facts.Status {
-		return (f.Value == facts.Cancelled) != (held.Value == facts.Cancelled)
+		return (f.Value == facts.Cancelled) != (delivered.Value == facts.Cancelled)
 	}
-	return held.Unsure || !facts.Same(f.Name, held.Value, f.Value)
+	return delivered.Unsure || !facts.Same(f.Name, delivered.Value, f.Value)
 }
 
 // change returns how a value differs from the delivered one.

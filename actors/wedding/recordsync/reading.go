@@ -47,8 +47,8 @@ func (s System) proposeOverwritten(w *tracking.Written, now time.Time) {
 		return
 	}
 	const name = facts.GuestCount
-	found, held := w.Found.Values[name], s.held(name)
-	entered := found != "" && held != "" && found != held && !s.isMapped(name, found)
+	found, delivered := w.Found.Values[name], s.delivered(name)
+	entered := found != "" && delivered != "" && found != delivered && !s.isMapped(name, found)
 	if entered && !s.mayBeWriting(name, func(v string) bool { return v == found }) {
 		s.propose(name, found, now)
 	}
@@ -61,7 +61,7 @@ func (s System) noteEdits(w *tracking.Written, now time.Time) (edits []string) {
 	for _, written := range w.Facts {
 		name, found := written.Name, w.Found.Values[written.Name]
 		switch {
-		case !w.Untouched[name], s.held(name) == "", s.isMapped(name, found):
+		case !w.Untouched[name], s.delivered(name) == "", s.isMapped(name, found):
 			continue
 		case found == "" && name == facts.GuestCount: // no webhook can clear it, so only the row shows that
 			tracking.NoteEdited(r, written, "")
@@ -70,8 +70,8 @@ func (s System) noteEdits(w *tracking.Written, now time.Time) (edits []string) {
 			continue
 		case tracking.Announces(r.Record.Webhooks, name): // a webhook has overtaken the read, so another follows
 			continue
-		case sameInRecord(name, found, s.held(name)):
-			found = s.held(name)
+		case sameInRecord(name, found, s.delivered(name)):
+			found = s.delivered(name)
 		case s.takeShiftedEcho(name, found, now):
 			continue
 		}
@@ -97,7 +97,7 @@ func (s System) NoteProposals(stamp event.Stamp) {
 	fs := s.Snapshot.Facts
 	for _, d := range fact.All() {
 		proposed := d.Name != facts.Schedule && fs.Proposed(d.Name) && fs[d.Name].Dissent.Stamp == stamp
-		if proposed && s.held(d.Name) != "" {
+		if proposed && s.delivered(d.Name) != "" {
 			tracking.NoteEdited(s.Recipient, s.current(d.Name), fs[d.Name].Dissent.Value)
 		}
 	}
@@ -109,7 +109,7 @@ func (s System) OverruleEdits() {
 		if failure.Reason != record.ReasonEdited {
 			continue
 		}
-		if s.hasProposed(name, s.held(name)) {
+		if s.hasProposed(name, s.delivered(name)) {
 			s.Snapshot.Facts[name].Dissent = nil
 		}
 		delete(s.Recipient.Failures, name)
@@ -153,7 +153,7 @@ func (s System) publishRead(waiting *tracking.Webhook, w *tracking.Written, edit
 	})
 	// noteEdits cannot judge a value that does not follow the wedding's, so that is screened as in a webhook.
 	unshared := func(name string) bool {
-		return w.Untouched[name] && (s.held(name) == "" || !facts.HasFact(w.Facts, name))
+		return w.Untouched[name] && (s.delivered(name) == "" || !facts.HasFact(w.Facts, name))
 	}
 	hook := ReadWebhook(&m, &record.Change{Facts: collect.Filter(waiting.Facts, func(name string) bool {
 		return unshared(name) || slices.Contains(edits, name)
@@ -181,8 +181,8 @@ func (s System) PublishUnread(waiting *tracking.Webhook, now time.Time) *event.E
 // needsRead reports whether only a pending delivery's read can judge a webhook's value, because the wedding's change is on its way to
 // the booking, or because the value may be an echo.
 func (s System) needsRead(name, value string, now time.Time) bool {
-	r, current, held := s.Recipient, s.current(name), s.held(name)
-	onItsWay := held != "" && !facts.Same(name, held, current.Value) && !tracking.IsEdited(r, current)
+	r, current, delivered := s.Recipient, s.current(name), s.delivered(name)
+	onItsWay := delivered != "" && !facts.Same(name, delivered, current.Value) && !tracking.IsEdited(r, current)
 	return len(r.Pending) > 0 && (onItsWay || r.Record.AwaitsEcho(name, facts.ValueID(name, value), now))
 }
 

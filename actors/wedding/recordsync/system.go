@@ -35,8 +35,8 @@ func (s System) current(name string) event.Fact {
 	return event.Fact{Name: name, Value: v.Value, Stamp: v.Stamp}
 }
 
-// held returns the value of a fact that the system was last known to have, or "".
-func (s System) held(name string) string { return s.Recipient.Delivered[s.storedAs(name)].Value }
+// delivered returns the value of a fact that the system was last known to have, or "".
+func (s System) delivered(name string) string { return s.Recipient.Delivered[s.storedAs(name)].Value }
 
 // local converts a time to the wedding's zone, and returns any other value as it is.
 func (s System) local(name, value string) string {

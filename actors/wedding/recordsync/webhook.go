@@ -93,9 +93,9 @@ func (s System) takeEcho(name, value string, now time.Time) bool {
 		r.Record.ExpectEcho(name, id, now)
 		r.Record.TakeEcho(name, id, now)
 	}
-	if held := r.Delivered[s.storedAs(name)]; !facts.Same(name, held.Value, value) {
-		held.Value = value
-		collect.Put(&r.Delivered, s.storedAs(name), held)
+	if delivered := r.Delivered[s.storedAs(name)]; !facts.Same(name, delivered.Value, value) {
+		delivered.Value = value
+		collect.Put(&r.Delivered, s.storedAs(name), delivered)
 		r.Updated = ""
 	}
 	delete(r.Record.Stated, name)
@@ -123,7 +123,7 @@ func (s System) takeShiftedEcho(name, value string, now time.Time) bool {
 	if isMeant(value) { // it has not been shifted
 		return false
 	}
-	writing := !isMeant(s.held(name)) && s.mayBeWriting(name, isMeant)
+	writing := !isMeant(s.delivered(name)) && s.mayBeWriting(name, isMeant)
 	_, apart := state.Baseline[name]
 	if apart || !writing && !state.AwaitsEcho(name, facts.ValueID(name, meant), now) {
 		return false
@@ -182,7 +182,7 @@ func (s System) source() string { return event.WebhookSource + s.Recipient.Integ
 func (s System) noteValue(name, value string, sent time.Time) bool {
 	state, id := &s.Recipient.Record, facts.ValueID(name, value)
 	stated, ok := state.Stated[name] // the wedding may not have that change yet
-	if facts.Same(name, s.held(name), value) && (!ok || stated == id) {
+	if facts.Same(name, s.delivered(name), value) && (!ok || stated == id) {
 		return false
 	}
 	state.NoteStated(name, id, sent)
@@ -193,7 +193,7 @@ func (s System) noteValue(name, value string, sent time.Time) bool {
 func (s System) isUnchanged(name, value string) bool {
 	state := &s.Recipient.Record
 	last := state.Stated[name]
-	if s.held(name) == "" {
+	if s.delivered(name) == "" {
 		last = cmp.Or(last, state.Baseline[name])
 	}
 	return facts.ValueID(name, value) == last
@@ -211,7 +211,7 @@ func (s System) bookingDecides(name string, change *record.Change, sofar *Screen
 		return true
 	}
 	_, apart := s.Recipient.Record.Baseline[s.storedAs(name)]
-	return !apart && (s.held(name) != "" || fs.ClaimOf(name).Source == s.source())
+	return !apart && (s.delivered(name) != "" || fs.ClaimOf(name).Source == s.source())
 }
 
 // noteOwnHours handles the start of a booking that is not known to begin with the ceremony.

@@ -59,7 +59,7 @@ func (s System) Fill(w *record.Wedding, r Request) (written []event.Fact) {
 // record keeps the last value that they have let through.
 func (s System) fillValue(w *record.Wedding, r Request, d *fact.Declaration) bool {
 	name, current := d.Name, s.current(d.Name)
-	routed := r.Route(s.Snapshot.UsualEvent(name, s.held(name)))
+	routed := r.Route(s.Snapshot.UsualEvent(name, s.delivered(name)))
 	if w.Rewritten[name] {
 		var fields map[string]json.RawMessage
 		if event.Decode(routed, &fields) != nil || facts.IsBlank(fields[d.Field]) {
@@ -87,20 +87,20 @@ func (s System) fillValue(w *record.Wedding, r Request, d *fact.Declaration) boo
 
 // lastRouted returns the newest value of a fact that the system has, or is getting with a delivery.
 func (s System) lastRouted(name string, c event.Content) (value string, ok bool) {
-	held, ok := s.Recipient.Delivered[name]
+	delivered, ok := s.Recipient.Delivered[name]
 	for _, f := range c.Facts {
-		if f.Name == name && !held.Stamp.After(f.Stamp) {
+		if f.Name == name && !delivered.Stamp.After(f.Stamp) {
 			return f.Value, true
 		}
 	}
-	return held.Value, ok
+	return delivered.Value, ok
 }
 
 // fillStatus sets the status, and returns the facts behind it.
 func (s System) fillStatus(w *record.Wedding, r Request, b *brief.Brief) (written []event.Fact) {
 	w.Status = record.Planned
 	if start, ok := w.Values[facts.Start]; s.Snapshot.Facts.Postponed() && start == "" {
-		if ok || r.Route(s.Snapshot.UsualEvent(facts.Start, s.held(facts.Start))) != nil {
+		if ok || r.Route(s.Snapshot.UsualEvent(facts.Start, s.delivered(facts.Start))) != nil {
 			w.Status, w.PostponedFrom = record.Postponed, s.Snapshot.Facts.PostponedFrom()
 		}
 	}
@@ -145,14 +145,14 @@ func (s System) Compare(w *record.Wedding, accepted time.Time) *tracking.Compari
 		}
 		_, owed := s.Recipient.Owed[name]
 		inDoubt := owed || s.Recipient.Delivered[name].Unsure
-		_, held := s.Recipient.Delivered[s.storedAs(name)]
-		unverified := name == facts.Start && !held                            // even a postponed wedding's booking must be on the right day
-		if facts.Same(name, s.held(name), value) && !inDoubt && !unverified { // the vendor's user may have changed it since
+		_, delivered := s.Recipient.Delivered[s.storedAs(name)]
+		unverified := name == facts.Start && !delivered                            // even a postponed wedding's booking must be on the right day
+		if facts.Same(name, s.delivered(name), value) && !inDoubt && !unverified { // the vendor's user may have changed it since
 			continue
 		}
 		earlier := []string{value, last.Times[name]}
 		if s.Recipient.Failures[name].Reason != record.ReasonEdited {
-			earlier = append(earlier, s.local(name, s.held(name)))
+			earlier = append(earlier, s.local(name, s.delivered(name)))
 		}
 		if unverified {
 			earlier = append(earlier, w.PostponedFrom)

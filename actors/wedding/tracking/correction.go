@@ -91,9 +91,9 @@ func (c *Correction) Update(ev *event.Event, s *facts.Statement) (event.Content,
 	}
 	updated := facts.Statement{Stamp: s.Stamp, Keep: true}
 	for _, stated := range s.Facts {
-		for _, held := range c.Newest {
-			if facts.IsBooking(held.Name) && facts.SharedName(held.Name) == stated.Name {
-				stated.Name = held.Name // the wedding may keep it apart from another supplier's
+		for _, newest := range c.Newest {
+			if facts.IsBooking(newest.Name) && facts.SharedName(newest.Name) == stated.Name {
+				stated.Name = newest.Name // the wedding may keep it apart from another supplier's
 			}
 		}
 		f, isField := fact.Named(stated.Name)

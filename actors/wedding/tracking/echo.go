@@ -64,7 +64,7 @@ func (s *RecordState) AwaitsEcho(fact, value string, now time.Time) bool {
 	})
 }
 
-// lastWroteOther reports whether the last write of a fact had another value. A late echo sets Holds back, so Holds cannot say that.
+// lastWroteOther reports whether the last write of a fact had another value. A late echo sets Delivered back, so that cannot say.
 func (s *RecordState) lastWroteOther(fact, value string) bool {
 	for _, e := range slices.Backward(s.Echoes) {
 		if e.Fact == fact {
@@ -122,9 +122,9 @@ func (r *Recipient) expectEchoes(c event.Content, w *Written, history facts.Hist
 // expectChange expects the echo of a written value if that is new to the system.
 func (r *Recipient) expectChange(f event.Fact, w *Written, now time.Time) {
 	id, untouched := facts.ValueID(f.Name, f.Value), w.Untouched[f.Name]
-	held, known := r.Delivered[f.Name]
+	delivered, known := r.Delivered[f.Name]
 	stated, ok := r.Record.Stated[f.Name]
-	same := facts.Same(f.Name, held.Value, f.Value) && !r.Record.lastWroteOther(f.Name, id)
+	same := facts.Same(f.Name, delivered.Value, f.Value) && !r.Record.lastWroteOther(f.Name, id)
 	editedSince := ok && stated != id
 	enteredByUser := stated == id || !known && !w.Retry
 	switch {
@@ -139,12 +139,12 @@ func (r *Recipient) expectChange(f event.Fact, w *Written, now time.Time) {
 // interimValues returns the values that a fact had between the system's last write and f. An attempt without a response may have
 // written any of them.
 func (r *Recipient) interimValues(f event.Fact, c event.Content, history facts.History) (values []string) {
-	held, known := r.Delivered[f.Name]
+	delivered, known := r.Delivered[f.Name]
 	for _, change := range slices.Backward(history) {
 		if change.Fact != f.Name || change.Stamp.After(f.Stamp) {
 			continue
 		}
-		if change.Version <= r.Record.Version || known && !change.Stamp.After(held.Stamp) {
+		if change.Version <= r.Record.Version || known && !change.Stamp.After(delivered.Stamp) {
 			break
 		}
 		values = append(values, change.Value)

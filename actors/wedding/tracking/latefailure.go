@@ -41,18 +41,6 @@ func (r *Recipient) loseAttempt(p *Pending) {
 	}
 }
 
-// LoseOpenNotices marks the update, reminder or removal in flight as lost, because a report can overtake the vendor's response. It
-// returns the facts in that message.
-func LoseOpenNotices(r *Recipient) (names []string) {
-	for _, p := range r.Pending {
-		if p.state().calling() && p.Correction != "" {
-			p.Lost = true
-			names = append(names, p.Facts...)
-		}
-	}
-	return slices.DeleteFunc(names, facts.IsDetail)
-}
-
 // LoseNotice forgets the message of the notice with a key, and returns the hashes of the values that only this message has brought.
 func LoseNotice(r *Recipient, key string, by uint64) map[string]string {
 	lost := map[string]string{}

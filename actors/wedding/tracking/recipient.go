@@ -43,7 +43,7 @@ type Recipient struct {
 
 	// The remaining fields are for a person's address.
 	Unsaid   []string       `json:"unsaid,omitempty"`   // what it has only behind a link
-	Doubts   []string       `json:"doubts,omitempty"`   // the facts that may have arrived, but have no value in Holds
+	Doubts   []string       `json:"doubts,omitempty"`   // the facts that may have arrived, but have no value in Delivered
 	Calendar string         `json:"calendar,omitempty"` // the Brief.CalendarValue of its last invitation
 	Farewell *RemovalStatus `json:"farewell,omitempty"` // nil unless it was to be told of the last removal
 	Retry    outreach.Retry `json:"retry,omitzero"`     // of an invitation that it has refused

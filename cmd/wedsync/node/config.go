@@ -115,14 +115,14 @@ type ContactsConfig struct {
 	Country string `koanf:"country"`
 }
 
-// PreflightConfig says when the daily wedding.preflight event is published. See [wedding.PreflightSchedule].
+// PreflightConfig says when the daily wedding.preflight event is published. See [readiness.PreflightSchedule].
 type PreflightConfig struct {
 	At       string `koanf:"at"`
 	TimeZone string `koanf:"timeZone"`
 	Days     int    `koanf:"days"`
 }
 
-// RemindersConfig says when participants who have not confirmed a change are asked again. See [wedding.Reminders].
+// RemindersConfig says when participants who have not confirmed a change are asked again. See [messaging.Reminders].
 type RemindersConfig struct {
 	Enabled bool          `koanf:"enabled"`
 	MinWait time.Duration `koanf:"minWait" range:"1s..30d"`

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
@@ -66,7 +67,7 @@ func TestBounceOfOneRecipientAndOfAReminder(t *testing.T) {
 	o.must(o.System.Weddings().AskAgain(t.Context(), "w1", "rosa"))
 	o.awaitReports("email", 2)
 	o.awaitRow("rosa", inState(tracking.Unreachable))
-	o.must(o.System.Weddings().MarkReachable(t.Context(), "email", "Rosa <ROSA@florist.test>"))
+	o.must(o.System.Weddings().Suppressions().Remove(t.Context(), suppression.Address{Kind: "email", To: "Rosa <ROSA@florist.test>"}))
 	o.awaitRow("rosa", inState(tracking.Failed))
 }
 

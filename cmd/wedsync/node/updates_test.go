@@ -244,12 +244,12 @@ func TestErasureCoversAContactsOtherAddresses(t *testing.T) {
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test","mobile":"0160 5550001"}`)
 	a.call("PUT /api/weddings/w1/participants/17", `{"mobile":"0160 5550002"}`)
 	a.call("PUT /api/weddings/w1/participants/18", `{"email":"ole@band.test","mobile":"0160 5550001"}`)
-	all, err := a.System.Weddings().Subjects(t.Context(), "", "tuva@cakes.test", "DE")
+	subject, err := a.System.Weddings().Subject(t.Context(), "", "tuva@cakes.test", "DE")
 	a.must(err)
 	covers := func(text string) bool {
-		return slices.ContainsFunc(all, func(who *event.DataSubject) bool { return who.In(text) })
+		return slices.ContainsFunc(subject.All, func(who *event.DataSubject) bool { return who.In(text) })
 	}
 	if !covers("+491605550002") || covers("+491605550001") || covers("ole@band.test") {
-		t.Errorf("the subjects are %+v", all)
+		t.Errorf("the subjects are %+v", subject.All)
 	}
 }

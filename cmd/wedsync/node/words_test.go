@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
@@ -71,7 +72,7 @@ func TestRepliesFindTheirWeddings(t *testing.T) {
 	o.tell(dashboard, "older", -300)
 	o.text(rosaPhone, "Found a scarf")
 	o.wantWords("w1", tracking.NotNotified, "Found a scarf") // it has no date yet
-	o.must(o.System.Weddings().RemoveParticipant(t.Context(), "w1", "rosa"))
+	o.must(o.System.Weddings().Dismiss(t.Context(), "w1", "rosa", nil))
 	o.text(rosaPhone, "Invoice?")
 	o.wantWords("past", tracking.Delivered, "Invoice?")
 
@@ -149,7 +150,7 @@ func TestAReplyClearsOnlyABounce(t *testing.T) {
 		mark, want string
 		unverified bool
 	}{{"bounced", "bounced", true}, {"bounced", "", false}, {"unsubscribed", "unsubscribed", false}} {
-		o.must(o.System.Weddings().MarkUnreachable(t.Context(), "email", rosaMail, test.mark))
+		o.must(o.System.Weddings().Suppressions().Add(t.Context(), suppression.Address{Kind: "email", To: rosaMail}, test.mark))
 		o.must(o.System.HandleSignal(t.Context(), "email", &contract.Signal{Kind: contract.SignalReply, Address: rosaMail, Text: "Back", Unverified: test.unverified}))
 		if got := o.row("rosa").Methods[0].Unreachable; got != test.want {
 			t.Errorf("%+v: the mark is %q", test, got)
@@ -182,7 +183,7 @@ func TestARemovedSupplierIsStillHeard(t *testing.T) {
 	o.share("rosa", "sms", rosaPhone)
 	o.tell("supplier:dashboard:rosa", "w1", 0)
 	o.tell("supplier:dashboard:rosa", "w2", 7)
-	o.must(o.System.Weddings().RemoveParticipant(t.Context(), "w1", "rosa"))
+	o.must(o.System.Weddings().Dismiss(t.Context(), "w1", "rosa", nil))
 	o.text(rosaPhone, "Okay")
 	o.wantWords("w2", tracking.Delivered, "Okay(?)")
 	if said := o.wedding().Remarks; len(said) != 1 || said[0].Person != "supplierId=rosa" {

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// This file mirrors the router, actors/planning/reminders and the vendors.
+// This file imitates the router, actors/planning/reminders and the vendors.
 
 // message is a delivery.
 type message struct {

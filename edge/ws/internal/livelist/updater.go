@@ -29,7 +29,7 @@ const (
 	readsPerRecheck = 200
 )
 
-// Source provides the weddings and their index; see actors.Weddings.
+// Source provides the weddings and their index; see weddings.Client.
 type Source interface {
 	// Get returns the current record for an ID or alias, or facts.ErrNotFound.
 	Get(ctx context.Context, id string) (*wedding.Wedding, error)

@@ -88,7 +88,7 @@ func (c *chasing) bookRosa(id string) {
 	c.check(c.Weddings().SetParticipant(c.t.Context(), id, team.Participant{ID: "rosa", Name: "Rosa", Owner: facts.Owner{"supplierId": "1"}}))
 }
 
-func TestProductMirrorsEachChangeOfAParticipant(t *testing.T) {
+func TestEachChangeOfAParticipantIsReported(t *testing.T) {
 	t.Parallel()
 	c := newChasingAt(t, "2027-06-05T12:00:00+02:00", messaging.Reminders{})
 	asking, silent := c.connectProduct(t, "asking", event.ParticipantChanged), c.connectProduct(t, "silent")
@@ -110,7 +110,7 @@ func TestProductMirrorsEachChangeOfAParticipant(t *testing.T) {
 	c.check(c.Weddings().WithdrawDecline(t.Context(), "c1", floristPerson))
 	asking.receives("c1 rosa unconfirmed needed")
 
-	c.check(c.Weddings().RemoveParticipant(t.Context(), "c1", "rosa"))
+	c.check(c.Weddings().Dismiss(t.Context(), "c1", "rosa", nil))
 	asking.receives("c1 rosa removed removed")
 	c.bookRosa("c1")
 	asking.receives("c1 rosa unconfirmed needed")
@@ -126,7 +126,7 @@ func TestProductMirrorsEachChangeOfAParticipant(t *testing.T) {
 }
 
 // Nothing is stored or published until a mapping asks, and that mapping then gets the current states.
-func TestMirroringBeginsAndEndsWithItsMapping(t *testing.T) {
+func TestReportingBeginsAndEndsWithItsMapping(t *testing.T) {
 	t.Parallel()
 	c := newChasing(t, messaging.Reminders{})
 	c.bookRosa("c1")
@@ -134,7 +134,7 @@ func TestMirroringBeginsAndEndsWithItsMapping(t *testing.T) {
 	_, token := c.mailed(1)
 	c.answer(token, answers.Answer{Via: "link"})
 	if types, _ := c.told("c1"); len(types) != 1 || c.record("c1", func(*wedding.Wedding) bool { return true }).Reported != nil {
-		t.Errorf("without a mapping, the planner's channel has %v, or the wedding has a mirror", types)
+		t.Errorf("without a mapping, the planner's channel has %v, or the wedding has reported states", types)
 	}
 	asking := c.connectProduct(t, "asking", event.ParticipantChanged)
 	c.advance(time.Minute)
@@ -152,7 +152,7 @@ func TestMirroringBeginsAndEndsWithItsMapping(t *testing.T) {
 	c.record("c1", func(w *wedding.Wedding) bool { return w.Reported == nil })
 }
 
-func TestErasedSupplierLeavesTheMirror(t *testing.T) {
+func TestErasedSupplierLeavesTheReportedStates(t *testing.T) {
 	t.Parallel()
 	c, _ := declined(t)
 	asking := c.connectProduct(t, "asking", event.ParticipantChanged)
