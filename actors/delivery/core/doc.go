@@ -23,7 +23,7 @@
 // is Stored or Released. If a delivery is slow, the Inbox stores a copy and acknowledges the offer, and the delivery
 // keeps its state. This is called spilling. A Finished delivery is not recorded until its wedding has saved the result.
 //
-// # Why order holds
+// # Why order is kept
 //
 //  1. Offers numbers what it sends, and the Inbox accepts only the next number. After any loss, Offers starts a
 //     new link and offers again everything that is unacknowledged.

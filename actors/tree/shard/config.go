@@ -22,7 +22,7 @@ type Config struct {
 	Directory *tree.Directory
 	Journal   *journal.Journal
 	Peers     remote.Peers           // nil if there are no other nodes
-	Joiner    scheduled.Joiner       // combines held deliveries when they are released
+	Joiner    scheduled.Joiner       // combines scheduled deliveries when they are released
 	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes
 	Window    *admission.Window      // admits the events to routing
 	IsUrgent  func(*event.Event) bool
