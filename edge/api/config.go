@@ -49,6 +49,7 @@ type (
 	// History reads the event log. [*journal.Journal] implements it.
 	History interface {
 		Epoch() string
+		LastSeen() uint64
 		History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
 		HistoryLast(ctx context.Context, channel string, limit int) ([]journal.Entry, error)
 		Status(ctx context.Context) (journal.Status, error)
@@ -131,6 +132,7 @@ type (
 	Engine interface {
 		Health(ctx context.Context, id string) (event.Health, error)
 		Healths(ctx context.Context) []event.Health
+		incidents.Engine
 		Live(ctx context.Context, q live.Query) (sum live.Report, silent []string)
 		Late(ctx context.Context, by analytics.Dimension) map[string]uint64
 		Commands

@@ -28,6 +28,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -199,6 +200,10 @@ func (e *engine) Tell(_ context.Context, entry *registry.Entry, _ event.Event) (
 func (e *engine) Healths(context.Context) []event.Health {
 	return append([]event.Health(nil), e.healths...)
 }
+
+func (e *engine) HealthsOf(ctx context.Context, _ []string) []event.Health { return e.Healths(ctx) }
+func (e *engine) NotableHealths(ctx context.Context) []event.Health        { return e.Healths(ctx) }
+func (*engine) Spending(context.Context) ([]alerts.Spending, error)        { return nil, nil }
 
 func (e *engine) Health(_ context.Context, id string) (event.Health, error) {
 	e.mu.Lock()

@@ -4,16 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 )
-
-// healthSelector is implemented by an Engine that can report on some integrations without asking about all of them.
-type healthSelector interface {
-	HealthsOf(ctx context.Context, ids []string) []event.Health
-}
-
-var _ healthSelector = (*actors.System)(nil)
 
 func (a *API) healths(ctx context.Context, in *healthsInput) (*body[page[event.Health]], error) {
 	c := callerOf(ctx)
@@ -27,8 +19,7 @@ func (a *API) healths(ctx context.Context, in *healthsInput) (*body[page[event.H
 
 // healthsForPage returns at least the reports on the requested page, and one more if a page follows.
 func (a *API) healthsForPage(ctx context.Context, in *healthsInput) []event.Health {
-	engine, selects := a.cfg.Engine.(healthSelector)
-	if !selects || a.registry == nil {
+	if a.registry == nil {
 		return a.cfg.Engine.Healths(ctx)
 	}
 	ids := a.accessibleIDs(callerOf(ctx))
@@ -38,7 +29,7 @@ func (a *API) healthsForPage(ctx context.Context, in *healthsInput) []event.Heal
 	if in.State == "" { // otherwise any of them may be on the page
 		ids, _ = paginate(ids, in.After, in.Limit+1, func(id string) string { return id })
 	}
-	return engine.HealthsOf(ctx, ids)
+	return a.cfg.Engine.HealthsOf(ctx, ids)
 }
 
 func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], error) {
@@ -57,12 +48,7 @@ func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], err
 // HealthsOf returns the health of some integrations, by ID (integrations-health). It leaves out unknown and hidden ones.
 func (l Local) HealthsOf(ctx context.Context, ids []string) (map[string]event.Health, error) {
 	return run(ctx, l, "integrations-health", func(ctx context.Context) (map[string]event.Health, error) {
-		var found []event.Health
-		if engine, selects := l.api.cfg.Engine.(healthSelector); selects {
-			found = engine.HealthsOf(ctx, ids)
-		} else {
-			found = l.api.cfg.Engine.Healths(ctx)
-		}
+		found := l.api.cfg.Engine.HealthsOf(ctx, ids)
 		found = slices.DeleteFunc(found, func(h event.Health) bool {
 			return !slices.Contains(ids, h.Integration) || !l.api.reachable(callerOf(ctx), h.Integration)
 		})

@@ -28,6 +28,7 @@ type (
 	Log interface {
 		CoreNodes(ctx context.Context) ([]nodehealth.CoreNode, error)
 		Waiting(ctx context.Context, after uint64, limit int) ([]event.QueueEntry, error)
+		LastSeen() uint64 // the latest sequence; it needs no request
 	}
 	// Members lists the cluster's nodes.
 	Members interface{ View() *cluster.View }
@@ -35,25 +36,14 @@ type (
 	Integrations interface {
 		Lookup(id string) (*registry.Entry, bool)
 	}
-	// Engine reports the health of all integrations.
+	// Engine reports the health of integrations, and what accounts with a daily ceiling have spent.
 	Engine interface {
-		Healths(ctx context.Context) []event.Health
+		// NotableHealths includes at least the integrations that need attention, and HealthsOf those with the given IDs.
+		NotableHealths(ctx context.Context) []event.Health
+		HealthsOf(ctx context.Context, ids []string) []event.Health
+		Spending(ctx context.Context) ([]alerts.Spending, error)
 	}
 )
-
-// healthSelector is implemented by an Engine that can report on some integrations without asking about all of them.
-type healthSelector interface {
-	HealthsOf(ctx context.Context, ids []string) []event.Health
-	NotableHealths(ctx context.Context) []event.Health
-}
-
-// follower is implemented by a Log that knows its latest sequence without a request.
-type follower interface{ LastSeen() uint64 }
-
-// spender is implemented by an Engine whose accounts can have daily ceilings.
-type spender interface {
-	Spending(ctx context.Context) ([]alerts.Spending, error)
-}
 
 // Config configures [New]. Every field is required unless its comment says otherwise.
 type Config struct {
@@ -183,14 +173,10 @@ func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Con
 // healths returns the health of the integrations in ids or, if notable is set, of all that need attention. The
 // result may include others.
 func (x *Finder) healths(ctx context.Context, notable bool, ids []string) []event.Health {
-	engine, selects := x.cfg.Engine.(healthSelector)
-	switch {
-	case !selects:
-		return x.cfg.Engine.Healths(ctx)
-	case notable:
-		return engine.NotableHealths(ctx)
+	if notable {
+		return x.cfg.Engine.NotableHealths(ctx)
 	}
-	return engine.HealthsOf(ctx, ids)
+	return x.cfg.Engine.HealthsOf(ctx, ids)
 }
 
 // waits describes the pending deliveries that are due. A wedding appears under one ID, whichever alias an event used.

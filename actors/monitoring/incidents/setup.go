@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -35,8 +36,11 @@ func (x *Finder) addMissingSettings(ctx context.Context, f *alerts.Facts) {
 // stands for the installation. The next call retries after an error.
 func (x *Finder) messagingAgencies(ctx context.Context, f *alerts.Facts) (agencies []string) {
 	upcoming := map[string][][]string{} // the owners of each wedding's participants, by agency
+	// This is Entry.OnOrAfter, which would format the date for each wedding.
+	yesterday := f.Now.UTC().AddDate(0, 0, -1).Format(time.DateOnly)
 	_, _ = x.cfg.FindWeddings(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
-		if !e.Cancelled && e.OnOrAfter(f.Now) && event.LoadRun(e.ID) == "" {
+		past := e.Start != "" && e.Day() < yesterday
+		if !past && !e.Cancelled && event.LoadRun(e.ID) == "" {
 			upcoming[e.Agency] = append(upcoming[e.Agency], e.Owners)
 		}
 		return false // a result would be copied and sorted

@@ -68,10 +68,8 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	answers = err == nil && quorum && x.cfg.Writes()
 	if answers {
 		f.Filling = x.cfg.Filling(ctx)
-		if engine, ok := x.cfg.Engine.(spender); ok {
-			f.Spending, _ = engine.Spending(ctx) // best effort: the other facts are still valid
-		}
-		f.Began, _ = x.cfg.Began(ctx) // on error, incidents start now
+		f.Spending, _ = x.cfg.Engine.Spending(ctx) // best effort: the other facts are still valid
+		f.Began, _ = x.cfg.Began(ctx)              // on error, incidents start now
 		x.addUnapplied(ctx, f)
 		x.addLoops(ctx, f)
 		x.addMissingSettings(ctx, f)
@@ -134,11 +132,7 @@ func unfit(view *cluster.View) (all []alerts.Gone) {
 
 // logAdvanced reports whether the log has stored an event since the last call.
 func (x *Finder) logAdvanced() bool {
-	log, ok := x.cfg.Log.(follower)
-	if !ok {
-		return false
-	}
-	last := log.LastSeen()
+	last := x.cfg.Log.LastSeen()
 	return x.lastSeen.Swap(last) < last
 }
 
