@@ -6,4 +6,4 @@ import "github.com/wedsync/wedsync/actors/planning/weddings"
 func (s *System) Weddings() *weddings.Client { return weddings.NewClient(s.weddings, s.publishers) }
 
 // SetLinkPrefix replaces Config.LinkPrefix, for a server whose address is known only once it listens.
-func (s *System) SetLinkPrefix(prefix string) { s.weddings.SetLinkPrefix(prefix) }
+func (s *System) SetLinkPrefix(prefix string) { s.weddings.URLs().SetLinkPrefix(prefix) }

@@ -276,7 +276,7 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 	st := &facts.Statement{Source: "client:" + address}
 	st.Read(&event.Event{Seq: 1, Type: "timeline.updated", AcceptedAt: time.Now(), Payload: []byte(`{"venue":"Barn","schedule":[{"title":"Call ` + address + `"}]}`)}, nil)
 	w.Merge(time.Now(), st)
-	w.SetParticipant(team.Participant{ID: "9", Name: "Ines <" + address + ">", Owner: facts.Owner{"supplierId": "9"}}, time.Now())
+	w.Staffing().Set(team.Participant{ID: "9", Name: "Ines <" + address + ">", Owner: facts.Owner{"supplierId": "9"}}, time.Now())
 	for _, to := range []string{address, "paul@band.example"} {
 		w.Recipients.Ensure(tracking.Address{Integration: "mail", To: to}).NoteDelivered(st.Content("c1"), time.Now())
 	}

@@ -59,7 +59,7 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 		for range 16 {
 			p.Channels = append(p.Channels, name(63)+":"+name(63)+":"+name(63)+":"+name(64))
 		}
-		if err := w.SetParticipant(p, now); err != nil {
+		if err := w.Staffing().Set(p, now); err != nil {
 			t.Fatal(err)
 		}
 		bookings = append(bookings, publish("booking.confirmed", fmt.Sprintf(`"bookingId":%q,"supplierId":%q`, name(128), p.Owner[facts.SupplierVar])))

@@ -27,10 +27,19 @@ type Deletion struct {
 	ByOutbox bool `json:"byOutbox,omitempty"`
 }
 
-// NoteDeleted remembers the IDs of a wedding that is about to be deleted.
-func (s *Service) NoteDeleted(ctx context.Context, w *wedding.Wedding) error {
-	note, _ := event.Encode(Deletion{At: s.Now().Truncate(time.Microsecond), ByOutbox: isFromOutbox(ctx)}) // the time is valid
-	bucket, err := s.Journal.KV(ctx, deletionsBucket)
+// Deletions remembers the weddings that were deleted in the last days.
+type Deletions struct {
+	journal *journal.Journal
+	now     func() time.Time
+}
+
+// Deletions returns the recent deletions.
+func (s *Service) Deletions() Deletions { return Deletions{journal: s.Journal, now: s.Now} }
+
+// Note remembers the IDs of a wedding that is about to be deleted.
+func (ds Deletions) Note(ctx context.Context, w *wedding.Wedding) error {
+	note, _ := event.Encode(Deletion{At: ds.now().Truncate(time.Microsecond), ByOutbox: isFromOutbox(ctx)}) // the time is valid
+	bucket, err := ds.journal.KV(ctx, deletionsBucket)
 	for _, name := range w.Entry().Names() {
 		if err == nil {
 			_, err = bucket.Put(ctx, deletionKey(name), note)
@@ -39,9 +48,9 @@ func (s *Service) NoteDeleted(ctx context.Context, w *wedding.Wedding) error {
 	return err
 }
 
-// DeletionOf returns the last deletion of a wedding with a name, or nil if there was none in the last days.
-func (s *Service) DeletionOf(ctx context.Context, name event.WeddingName) (*Deletion, error) {
-	bucket, err := s.Journal.KV(ctx, deletionsBucket)
+// Last returns the last deletion of a wedding with a name, or nil if there was none in the last days.
+func (ds Deletions) Last(ctx context.Context, name event.WeddingName) (*Deletion, error) {
+	bucket, err := ds.journal.KV(ctx, deletionsBucket)
 	if err != nil {
 		return nil, err
 	}
@@ -56,16 +65,16 @@ func (s *Service) DeletionOf(ctx context.Context, name event.WeddingName) (*Dele
 	return d, nil
 }
 
-// WasDeleted reports whether a wedding with a name is known to have been deleted in the last days.
-func (s *Service) WasDeleted(ctx context.Context, name event.WeddingName) bool {
-	d, _ := s.DeletionOf(ctx, name) // an unreadable deletion is not known
+// Has reports whether a wedding with a name is known to have been deleted in the last days.
+func (ds Deletions) Has(ctx context.Context, name event.WeddingName) bool {
+	d, _ := ds.Last(ctx, name) // an unreadable deletion is not known
 	return d != nil
 }
 
 // predatesDeletion reports whether a statement was made before its wedding was deleted. Its event has then waited in the outbox, for
 // routing, or to be forwarded.
 func (k *Keeper) predatesDeletion(ctx context.Context, s *facts.Statement, name event.WeddingName) (bool, error) {
-	d, err := k.DeletionOf(ctx, name)
+	d, err := k.Deletions().Last(ctx, name)
 	if d == nil {
 		return false, err
 	}

@@ -6,7 +6,7 @@
 // node. Every write is a compare-and-swap, so if no node has the lease on a wedding's shard, any node can run a Keeper itself.
 //
 // The Service hands out a type for each kind of caller: [Intake] for routing, [Reporter] for deliveries, [Screener] for events from
-// outside, and [Previewer], [RecordLinks], [AddressBook], [Directory] and [Policy].
+// outside, and [Previewer], [RecordLinks], [AddressBook], [Deletions], [URLs], [Directory] and [Policy].
 //
 // The package's only background job is [Service.Maintain].
 package keeper

@@ -201,7 +201,7 @@ func (k *Keeper) load(ctx context.Context) error {
 	if w == nil {
 		k.w = &wedding.Wedding{ID: k.id}
 		k.w.SetPolicy(k.Policy())
-		k.w.Refresh(k.Now())
+		k.w.Staffing().Refresh(k.Now())
 		return nil
 	}
 	if k.doubtful || k.epoch == 0 || w.Epoch != k.epoch {

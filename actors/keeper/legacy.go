@@ -11,11 +11,11 @@ import (
 
 // earlierAuthor returns the author of an event that an earlier release has accepted from an unknown API key. If an
 // owner's key could have published it, it counts as that owner's. If there are several, it changes no wedding.
-func (s *Service) earlierAuthor(ev *event.Event) facts.Owner {
-	if s.Publishers == nil {
+func (at attributor) earlierAuthor(ev *event.Event) facts.Owner {
+	if at.publishers == nil {
 		return nil
 	}
-	switch owners := s.Publishers(ev.Channel, ev.AcceptedAt); len(owners) {
+	switch owners := at.publishers(ev.Channel, ev.AcceptedAt); len(owners) {
 	case 0:
 		return nil
 	case 1:

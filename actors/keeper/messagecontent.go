@@ -40,8 +40,8 @@ type Told struct {
 }
 
 // PendingMessageOf describes to its wedding the delivery of an event to a person.
-func (s *Service) PendingMessageOf(match registry.Match, st *facts.Statement) messaging.PendingMessage {
-	return messaging.PendingMessage{Owner: s.personOf(match, st.ChannelOwner, true), Viewer: viewer(match, st), Author: st.Author}
+func (rp Reporter) PendingMessageOf(match registry.Match, st *facts.Statement) messaging.PendingMessage {
+	return messaging.PendingMessage{Owner: rp.s.personOf(match, st.ChannelOwner, true), Viewer: viewer(match, st), Author: st.Author}
 }
 
 // BeginMessage reports that an attempt to a person is about to start, and returns what it must say about one wedding. It
@@ -91,11 +91,11 @@ func (rp Reporter) readMessage(ctx context.Context, d *event.Delivery, c event.C
 // MessageFrom returns what a pending message would say according to the caller's copy of a wedding.
 func (rp Reporter) MessageFrom(w *wedding.Wedding, d *event.Delivery, c event.Content, t messaging.PendingMessage) *MessageContent {
 	to := rp.s.Addresses(d)
-	return rp.s.addressMessage(w, w.Messenger().Content(to, c, t, rp.s.Now()), to, t.Owner)
+	return rp.addressMessage(w, w.Messenger().Content(to, c, t, rp.s.Now()), to, t.Owner)
 }
 
 // addressMessage completes the message content, unless it is nil. If owner is nil, the wedding supplies it.
-func (s *Service) addressMessage(w *wedding.Wedding, text *messaging.MessageContent, to []tracking.Address, owner facts.Owner) *MessageContent {
+func (rp Reporter) addressMessage(w *wedding.Wedding, text *messaging.MessageContent, to []tracking.Address, owner facts.Owner) *MessageContent {
 	if text == nil {
 		return nil
 	}
@@ -111,16 +111,16 @@ func (s *Service) addressMessage(w *wedding.Wedding, text *messaging.MessageCont
 		l.Channels = collect.AppendNew(l.Channels, role.ChannelsOrDefault()...)
 	}
 	l.Channels = append(l.Channels, w.Channels...)
-	l.FormerAddress = l.Token != "" && !s.inUse(to[0], l.Channels)
+	l.FormerAddress = l.Token != "" && !rp.inUse(to[0], l.Channels)
 	return l
 }
 
 // inUse reports whether an address is in its integration's settings, or in a mapping for one of the channels.
-func (s *Service) inUse(a tracking.Address, channels []string) bool {
-	if a.To == "" || slices.Contains(s.Addresses(&event.Delivery{Integration: a.Integration}), a) {
+func (rp Reporter) inUse(a tracking.Address, channels []string) bool {
+	if a.To == "" || slices.Contains(rp.s.Addresses(&event.Delivery{Integration: a.Integration}), a) {
 		return true
 	}
-	dir := s.Directory()
+	dir := rp.s.Directory()
 	for _, channel := range channels {
 		for _, match := range dir.matchesOn(channel) {
 			if match.Entry.Integration.ID == a.Integration && match.Recipient == a.To {

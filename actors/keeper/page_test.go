@@ -16,8 +16,8 @@ func TestPageIsBesideThePageForConfirming(t *testing.T) {
 		"":                              "",
 	} {
 		s := keeper.Service{Common: &deps.Common{Registry: new(registry.Registry)}}
-		s.SetLinkPrefix(prefix)
-		if got := s.Page("2027/14 b"); got != want {
+		s.URLs().SetLinkPrefix(prefix)
+		if got := s.URLs().Page("2027/14 b"); got != want {
 			t.Errorf("with the prefix %q: got %q, want %q", prefix, got, want)
 		}
 	}

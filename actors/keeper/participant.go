@@ -14,7 +14,7 @@ type SetParticipant struct {
 
 func (c *SetParticipant) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
 	roster := k.w.Participants.Roster()
-	if invalid := k.w.SetParticipant(c.Participant, k.Now()); invalid != nil {
+	if invalid := k.w.Staffing().Set(c.Participant, k.Now()); invalid != nil {
 		return Result{Invalid: invalid}, nil
 	}
 	k.seeOff(roster, c.Participant.Notify)
@@ -31,7 +31,7 @@ func (c *RemoveParticipant) validate() error { return requireID("participant", c
 
 func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	roster := k.w.Participants.Roster()
-	removed := k.w.RemoveParticipant(c.ID, k.Now())
+	removed := k.w.Staffing().Remove(c.ID, k.Now())
 	k.seeOff(roster, c.Notify)
 	return Result{NotFound: !removed}, nil
 }
@@ -39,7 +39,7 @@ func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingNam
 // seeOff notifies and keeps track of the people on an earlier roster who have left.
 func (k *Keeper) seeOff(roster []team.Participant, notify *bool) {
 	dir := k.Directory()
-	k.w.NoteRemoved(roster, k.Now())
+	k.w.Staffing().NoteRemoved(roster, k.Now())
 	k.w.Messenger().TellRemoved(k.w.Bind(dir), roster, notify, k.Now())
 }
 

@@ -113,14 +113,6 @@ func (s *Service) factOwners(agency string) map[string]string {
 	return owners
 }
 
-// LinkPrefix returns the URL of the page for confirming without its token, or "" if it is unknown.
-func (s *Service) LinkPrefix() string {
-	if url := s.Registry.Settings.Installation().URL; url != "" {
-		return url + "/c/"
-	}
-	return *cmp.Or(s.linkPrefix.Load(), new(""))
-}
-
 // BesideEarlierRelease reports whether a node of an earlier release is running.
 func (s *Service) BesideEarlierRelease() bool {
 	return s.Registry.Upgrade().Require(upgrade.Current, "") != nil

@@ -38,7 +38,7 @@ func (c *LinkRecord) run(_ context.Context, k *Keeper, _ event.WeddingName) (Res
 		if entry, ok := k.Registry.Lookup(c.Integration); ok && len(entry.Integration.Principal()) > 0 {
 			k.w.Recipients.Ensure(tracking.Address{Integration: c.Integration}).Owner = entry.Integration.Principal()
 		}
-		k.w.LinkRecord(k.Directory(), c.Integration, c.Record, k.Now())
+		k.w.Systems().LinkRecord(k.Directory(), c.Integration, c.Record, k.Now())
 	case decided && linked != c.Record && (c.Replaces == nil || *c.Replaces != linked):
 		return Result{Changed: true}, nil
 	default:
@@ -54,7 +54,7 @@ type ScreenWebhook struct {
 }
 
 func (c *ScreenWebhook) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	screening := k.w.ScreenWebhook(c.Integration, c.Webhook, k.Now())
+	screening := k.w.Systems().ScreenWebhook(c.Integration, c.Webhook, k.Now())
 	if r := k.w.Recipients.Peek(tracking.Address{Integration: c.Integration}); len(screening.Changes) == 0 && k.w.Messenger().Lags(r) {
 		k.reschedule()
 	}

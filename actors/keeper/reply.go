@@ -5,8 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"net/url"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -45,25 +43,6 @@ func (k *Keeper) ensureSecret() {
 		k.w.Secrets = []string{rand.Text()}
 	}
 }
-
-// Link returns the URL of the page for a token, or "" if there is none.
-func (s *Service) Link(token string) string {
-	if prefix := s.LinkPrefix(); token != "" && prefix != "" {
-		return prefix + token
-	}
-	return ""
-}
-
-// Page returns the URL of a wedding's admin page, which is served beside the page for confirming, or "" if it is unknown.
-func (s *Service) Page(id string) string {
-	if base, ok := strings.CutSuffix(s.LinkPrefix(), "/c/"); ok {
-		return base + "/admin/wedding/" + url.PathEscape(id)
-	}
-	return ""
-}
-
-// SetLinkPrefix sets the URL of the page for confirming, without its token. If it is empty, messages have no link.
-func (s *Service) SetLinkPrefix(prefix string) { s.linkPrefix.Store(&prefix) }
 
 // Open returns the wedding, the person and the version of a token. It returns facts.ErrNotFound for a token that is
 // not valid.

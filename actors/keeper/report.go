@@ -36,7 +36,7 @@ func (k *Keeper) report(ctx context.Context, m *messaging.Report) (Result, error
 	}
 	if len(m.Content.Facts) == 0 {
 		if m.Turn != nil { // the wedding keeps nothing about such a message
-			return Result{Message: k.addressMessage(k.w, k.w.Messenger().Content(m.To, m.Content, *m.Turn, k.Now()), m.To, m.Turn.Owner)}, nil
+			return Result{Message: k.Reporter().addressMessage(k.w, k.w.Messenger().Content(m.To, m.Content, *m.Turn, k.Now()), m.To, m.Turn.Owner)}, nil
 		}
 		own := *m
 		own.To = collect.Filter(m.To, func(to tracking.Address) bool { return k.w.Recipients.Peek(to).Awaits(m.Content) })
@@ -79,7 +79,7 @@ func (k *Keeper) report(ctx context.Context, m *messaging.Report) (Result, error
 		result.save = k.awaitedSave()
 	}
 	if effect.Letter != nil {
-		result.Message = k.addressMessage(k.w, effect.Letter, m.To, m.Turn.Owner)
+		result.Message = k.Reporter().addressMessage(k.w, effect.Letter, m.To, m.Turn.Owner)
 	}
 	if effect.Superseded || m.Step == messaging.StepFailed { // if they change nothing, no write reveals an outdated wedding
 		return result, k.verify(ctx)

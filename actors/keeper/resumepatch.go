@@ -33,9 +33,9 @@ func (p *Patch) resume(ctx context.Context, k *Keeper, lost *lostAttempt) error 
 
 // findEvent returns the event with an ID that a channel has after a position, or nil. Unlike logops.FindEvent, it cannot miss the
 // newest events.
-func (s *Service) findEvent(ctx context.Context, channel, id string, after uint64) (*event.Event, error) {
+func (k *Keeper) findEvent(ctx context.Context, channel, id string, after uint64) (*event.Event, error) {
 	for {
-		entries, err := s.Journal.History(ctx, channel, after, replayPage)
+		entries, err := k.Journal.History(ctx, channel, after, replayPage)
 		if err != nil || len(entries) == 0 {
 			return nil, err
 		}

@@ -3,8 +3,10 @@ package keeper
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper/index"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
@@ -27,10 +29,10 @@ func (s *Service) Statement(ev *event.Event) *facts.Statement {
 		return nil
 	}
 	if owner == nil && vars[event.SharedVar] == "" {
-		owner = s.participantOn(ev.Channel, names[0])
+		owner = s.attributor().participantOn(ev.Channel, names[0])
 	}
 	st := &facts.Statement{IDs: ids, Names: names, Source: ev.Source, Author: ev.Author, ChannelOwner: owner}
-	if !s.attribute(st, ev, vars) {
+	if !s.attributor().attribute(st, ev, vars) {
 		return nil
 	}
 	if couple := st.Author.Couple(); slices.Contains(ids, couple) {
@@ -46,13 +48,24 @@ func (s *Service) Statement(ev *event.Event) *facts.Statement {
 	return parsed.read(st, ev, s.factOwners(agency))
 }
 
+// attributor finds out who has made a statement, and whose channel it is on.
+type attributor struct {
+	registry   *registry.Registry
+	index      *index.Index
+	publishers func(channel string, at time.Time) []map[string]string // may be nil
+}
+
+func (s *Service) attributor() attributor {
+	return attributor{registry: s.Registry, index: s.Index, publishers: s.Publishers}
+}
+
 // participantOn returns the owner of a channel such as supplier:jobs:42, if just one of its [event.OwnerSegments] is the ID of
 // one of a wedding's suppliers. Otherwise it returns nil.
-func (s *Service) participantOn(channel string, name event.WeddingName) map[string]string {
+func (at attributor) participantOn(channel string, name event.WeddingName) map[string]string {
 	if !strings.HasPrefix(channel, "supplier:") {
 		return nil
 	}
-	e := s.Index.Lookup(name.String())
+	e := at.index.Lookup(name.String())
 	ids := slices.DeleteFunc(event.OwnerSegments(strings.Split(channel, ":")), func(id string) bool {
 		return e == nil || !e.HasHad(facts.Owner{facts.SupplierVar: id})
 	})
@@ -63,7 +76,7 @@ func (s *Service) participantOn(channel string, name event.WeddingName) map[stri
 }
 
 // attribute completes the source and the author of a statement. It returns false if the event must not state anything.
-func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[string]string) bool {
+func (at attributor) attribute(st *facts.Statement, ev *event.Event, vars map[string]string) bool {
 	integration, fromWebhook := strings.CutPrefix(ev.Source, event.WebhookSource)
 	switch {
 	case ev.Origin != nil:
@@ -75,14 +88,14 @@ func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[strin
 	case strings.HasPrefix(ev.Source, event.IntegrationSource):
 		return false // an owner's mapping may have rewritten it
 	case fromWebhook:
-		s.attributeToSystem(st, integration, ev.Channel)
+		at.attributeToSystem(st, integration, ev.Channel)
 	case strings.HasPrefix(ev.Source, "client:"):
 		if ev.Author == nil { // its token names nobody
 			st.Author = facts.Owner{event.AuthorChannel: ev.Channel}
 		}
 	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "", ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
 		st.Author = channelAuthor(ev, st.ChannelOwner, vars)
-		if s.poses(ev, st.Author) {
+		if at.poses(ev, st.Author) {
 			st.Author = facts.Owner{event.AuthorChannel: ev.Channel}
 		}
 		if ev.Source == "api" && ev.Author != nil {
@@ -90,7 +103,7 @@ func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[strin
 		}
 	case ev.Source == "api":
 		if ev.Author == nil && ev.Seq > 0 {
-			st.Author = s.earlierAuthor(ev)
+			st.Author = at.earlierAuthor(ev)
 		}
 		if len(st.Author) > 0 {
 			st.Source += ":" + st.Author.String()
@@ -103,8 +116,8 @@ func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[strin
 }
 
 // attributeToSystem completes a statement from the webhook of an integration, unless that has been deleted.
-func (s *Service) attributeToSystem(st *facts.Statement, integration, channel string) {
-	entry, ok := s.Registry.Lookup(integration)
+func (at attributor) attributeToSystem(st *facts.Statement, integration, channel string) {
+	entry, ok := at.registry.Lookup(integration)
 	if !ok {
 		return
 	}
@@ -130,10 +143,10 @@ func systemAuthor(in *event.Integration, channel string, channelOwner facts.Owne
 }
 
 // poses reports whether an owner's key has published an event on a channel that an owner's mapping attributes to another author.
-func (s *Service) poses(ev *event.Event, author facts.Owner) bool {
+func (at attributor) poses(ev *event.Event, author facts.Owner) bool {
 	byOwnersKey := ev.Source == "api" && ev.Sender != ""
 	proven := ev.Sender == event.SenderOf(author) && author.Couple() == "" // a venue that adds a coupleId is the same sender as the couple
-	return byOwnersKey && !proven && s.Registry.Owners.CapturedByOwner(ev.Channel)
+	return byOwnersKey && !proven && at.registry.Owners.CapturedByOwner(ev.Channel)
 }
 
 // channelAuthor returns the author of an event whose sender is known only to have access to its channel.

@@ -59,14 +59,14 @@ func (m *Wake) takeSteps(k *Keeper) {
 	for _, n := range m.Undelivered {
 		k.w.Reminder().Undelivered(n.Person, n.To)
 	}
-	k.w.Refresh(k.Now())
+	k.w.Staffing().Refresh(k.Now())
 	dir := k.Directory()
 	for _, person := range m.OverBudget {
 		k.w.Reminder().GiveUp(k.w.Bind(dir), person, k.Now())
 	}
 	k.noteWays(dir)
 	again := k.w.BringUpToDate(dir, k.Now())
-	again = times.Earlier(again, k.w.ReadRecords(dir, k.Now()))
+	again = times.Earlier(again, k.w.Systems().ReadRecords(dir, k.Now()))
 	reminders := k.Reminders
 	reminders.Enabled = k.Reminds(k.w.Agency)
 	k.w.Due = k.w.Reminder().Remind(k.w.Bind(dir), reminders, k.Now())

@@ -147,7 +147,7 @@ func TestAcknowledgingACancellationDoesNotConfirmAReturn(t *testing.T) {
 	s := duetStage(t)
 	s.deliver(s.book(byFlorist, "cancelled", ""), "email1")
 	s.answer(florist, false)
-	s.RemoveParticipant("florist", s.now)
+	s.Staffing().Remove("florist", s.now)
 	s.join("florist", "1")
 	s.wantState("florist", tracking.Delivered)
 }
@@ -156,7 +156,7 @@ func TestACancellationAfterAReturnIsNews(t *testing.T) {
 	t.Parallel()
 	s := duetStage(t)
 	s.book(byProduct, "cancelled", `"supplierId":"1"`)
-	s.RemoveParticipant("florist", s.now)
+	s.Staffing().Remove("florist", s.now)
 	s.join("florist", "1")
 	s.book(byFlorist, "cancelled", "")
 	s.wantPlanner("1/2 declined, needed, alerted")
@@ -171,7 +171,7 @@ func TestACancellationCoversAllOfASuppliersRoles(t *testing.T) {
 	s.wantAbsent()
 	s.book(byFlorist, "cancelled", `"bookingId":"arch"`)
 	s.wantAbsent("decor", "florist")
-	s.RemoveParticipant("florist", s.now)
+	s.Staffing().Remove("florist", s.now)
 	s.wantAbsent("decor")
 }
 
@@ -230,7 +230,7 @@ func TestABookingsIDBelongsToItsSupplier(t *testing.T) {
 	if got := s.View(nil).Problems; len(got) != 1 || !strings.Contains(got[0].Detail, "needs a supplierId") {
 		t.Errorf("the problems are %+v", got)
 	}
-	s.RemoveParticipant("florist", s.now)
+	s.Staffing().Remove("florist", s.now)
 	s.book(byProduct, "confirmed", id)
 	s.wantAbsent()
 }
@@ -239,7 +239,7 @@ func TestASuccessorDoesNotInheritABookingWithHerID(t *testing.T) {
 	t.Parallel()
 	s := duetStage(t)
 	s.book(byFlorist, "cancelled", `"bookingId":"1001"`)
-	s.RemoveParticipant("florist", s.now)
+	s.Staffing().Remove("florist", s.now)
 	s.now = s.now.Add(-time.Hour) // the event arrives late
 	s.book(byBand, "confirmed", `"bookingId":"1001"`)
 	s.wantAbsent()
@@ -428,7 +428,7 @@ func TestAPartialCancellationStaysSettled(t *testing.T) {
 	t.Parallel()
 	for name, settle := range map[string]func(*stage){
 		"she is booked again":      func(s *stage) { s.book(byFlorist, "confirmed", `"bookingId":"new arch"`) },
-		"she is removed":           func(s *stage) { s.RemoveParticipant("florist", s.now) },
+		"she is removed":           func(s *stage) { s.Staffing().Remove("florist", s.now) },
 		"the wedding is cancelled": func(s *stage) { s.state("wedding.cancelled", "{}") },
 		"her system repeats both after a dismissal": func(s *stage) {
 			s.Conflicts().Dismiss("booking:arch")
@@ -485,7 +485,7 @@ func allTriples() (all []triple) {
 func (events triple) outcome(added bool, order string) string {
 	w := &wedding.Wedding{ID: "w"}
 	if added {
-		w.SetParticipant(team.Participant{ID: "1", Owner: byFlorist.author}, merged)
+		w.Staffing().Set(team.Participant{ID: "1", Owner: byFlorist.author}, merged)
 	}
 	for _, digit := range order {
 		i := int(digit - '0')

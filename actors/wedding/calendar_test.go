@@ -62,7 +62,7 @@ func TestNoCalendarEntryIsLeftOver(t *testing.T) {
 			},
 			func() { s.state("wedding.date_changed", `{}`) },
 			func() { s.state("wedding.cancelled", `{}`) },
-			func() { s.RemoveParticipant("florist", s.now) },
+			func() { s.Staffing().Remove("florist", s.now) },
 			func() { s.join("florist", "1") },
 		}
 		hers := invited(s.Snapshot().Brief(florist))

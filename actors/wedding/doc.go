@@ -22,6 +22,6 @@
 // The last column has the fields and methods of a Wedding that lead to each package. A part that a method returns is valid until the
 // wedding's facts or participants change, so ask for it again at each use.
 //
-// This package keeps what concerns all parts: the wedding's IDs and versions, access, merging, recovery, [Conflicts], [Screener] and
-// [Privacy].
+// This package keeps what concerns all parts: the wedding's IDs and versions, access, merging, recovery, [Conflicts], [Screener],
+// [Staffing], [Systems] and [Privacy].
 package wedding

@@ -115,7 +115,7 @@ func (w *Wedding) Relinquish(people []string, now time.Time) {
 			*person = answers.Person{Revoked: person.Revoked}
 		}
 		if p.Removed.IsZero() {
-			w.RemoveParticipant(p.ID, now)
+			w.Staffing().Remove(p.ID, now)
 		}
 	}
 }

@@ -24,7 +24,7 @@ func Example() {
 	publish(1, `{"ceremonyTime": "2027-06-12T15:00:00+02:00", "venue": "Old Mill"}`)
 
 	florist := team.Participant{ID: "florist", Owner: facts.Owner{facts.SupplierVar: "42"}}
-	if invalid := w.SetParticipant(florist, now); invalid != nil {
+	if invalid := w.Staffing().Set(florist, now); invalid != nil {
 		fmt.Println(invalid)
 		return
 	}

@@ -173,8 +173,8 @@ func (mg merger) addTeam(now time.Time) {
 	for _, p := range mg.other.Participants {
 		old := p.ID
 		if same := mg.into.Participants.ParticipantOf(p.Owner); same != nil && len(same.Channels)+len(p.Channels) > 0 {
-			mg.into.keepDefaultChannel(same)
-			mg.into.keepDefaultChannel(p)
+			mg.into.Staffing().keepDefaultChannel(same)
+			mg.into.Staffing().keepDefaultChannel(p)
 		}
 		if !mg.into.Participants.Absorb(own, p) && p.Removed.IsZero() {
 			mg.into.Problems.NoteSurplus(limitParticipants, p.ID, &facts.Statement{Stamp: facts.StampAt(now), Source: "api"})
@@ -183,7 +183,7 @@ func (mg merger) addTeam(now time.Time) {
 			ids[old] = p.ID
 		}
 	}
-	mg.into.noteJoined()
+	mg.into.Staffing().noteJoined()
 	renamed := func(id string) string { return cmp.Or(ids[id], id) }
 	for name, f := range mg.other.Facts {
 		if strings.HasPrefix(name, facts.ItemPrefix) {

@@ -55,7 +55,7 @@ func (n *night) publish(changes facts.Changes, err error) {
 
 func (n *night) remove() {
 	roster := n.Participants.Roster()
-	n.RemoveParticipant("florist", n.now)
+	n.Staffing().Remove("florist", n.now)
 	n.Messenger().TellRemoved(n.Bind(n.stage), roster, nil, n.now)
 	n.wake()
 }

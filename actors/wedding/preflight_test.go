@@ -46,7 +46,7 @@ func staffed(t *testing.T, id string, last said, names ...string) *wedding.Weddi
 	for _, name := range names {
 		supplier, _, _ := strings.Cut(name, ".")
 		p := team.Participant{ID: name, Owner: facts.Owner{"supplierId": supplier}}
-		if err := w.SetParticipant(p, merged); err != nil {
+		if err := w.Staffing().Set(p, merged); err != nil {
 			t.Fatal(err)
 		}
 		if supplier == "lost" {
@@ -159,7 +159,7 @@ func TestPreflightFindsAnItemWithoutAnybody(t *testing.T) {
 		})
 	}
 	before := found()
-	if s.RemoveParticipant("dj", s.now); before || !found() {
+	if s.Staffing().Remove("dj", s.now); before || !found() {
 		t.Errorf("the finding is there with the DJ: %t; and without him: %t", before, found())
 	}
 }

@@ -33,36 +33,42 @@ func (w *Wedding) ChooseRecordKey(taken func(key string) bool) {
 	}
 }
 
-// System returns the rules for the wedding's record at an address.
-func (w *Wedding) System(a tracking.Address) recordsync.System {
-	return recordsync.System{Recipient: w.Recipients.Peek(a), Snapshot: w.Snapshot()}
+// Systems are the vendors' systems that keep a record of a wedding.
+type Systems struct{ w *Wedding }
+
+// Systems returns the rules for the wedding's records.
+func (w *Wedding) Systems() Systems { return Systems{w} }
+
+// At returns the rules for the wedding's record at an address.
+func (sy Systems) At(a tracking.Address) recordsync.System {
+	return recordsync.System{Recipient: sy.w.Recipients.Peek(a), Snapshot: sy.w.Snapshot()}
 }
 
 // LinkRecord links the wedding to a record in an integration's system, and sends it all facts. An empty ID removes the link.
-func (w *Wedding) LinkRecord(dir Directory, integration, id string, now time.Time) {
-	collect.Put(&w.Records, integration, id)
-	w.Messenger().Relink(w.Bind(dir), integration, now)
+func (sy Systems) LinkRecord(dir Directory, integration, id string, now time.Time) {
+	collect.Put(&sy.w.Records, integration, id)
+	sy.w.Messenger().Relink(sy.w.Bind(dir), integration, now)
 }
 
 // ScreenWebhook finds the changes in a webhook from a system that keeps a record of the wedding.
-func (w *Wedding) ScreenWebhook(integration string, hook recordsync.Webhook, now time.Time) recordsync.Screening {
-	defer w.Conflicts().note(w.Conflicts().recordKeys())
-	return w.System(tracking.Address{Integration: integration}).Screen(hook, now)
+func (sy Systems) ScreenWebhook(integration string, hook recordsync.Webhook, now time.Time) recordsync.Screening {
+	defer sy.w.Conflicts().note(sy.w.Conflicts().recordKeys())
+	return sy.At(tracking.Address{Integration: integration}).Screen(hook, now)
 }
 
 // ReadRecords requests the reads of records that webhooks are waiting for. It returns when it must be called again, or zero.
-func (w *Wedding) ReadRecords(dir Directory, now time.Time) (next time.Time) {
-	if !slices.ContainsFunc(w.Recipients, func(r *tracking.Recipient) bool { return len(r.Record.Webhooks) > 0 }) {
+func (sy Systems) ReadRecords(dir Directory, now time.Time) (next time.Time) {
+	if !slices.ContainsFunc(sy.w.Recipients, func(r *tracking.Recipient) bool { return len(r.Record.Webhooks) > 0 }) {
 		return next
 	}
-	defer w.Conflicts().note(w.Conflicts().recordKeys())
-	return w.Messenger().ReadRecords(w.Bind(dir), now)
+	defer sy.w.Conflicts().note(sy.w.Conflicts().recordKeys())
+	return sy.w.Messenger().ReadRecords(sy.w.Bind(dir), now)
 }
 
 // noteProposals notes what a system's record has, after a statement from its webhook has been merged.
-func (w *Wedding) noteProposals(s *facts.Statement) {
+func (sy Systems) noteProposals(s *facts.Statement) {
 	integration, fromWebhook := strings.CutPrefix(s.Source, event.WebhookSource)
-	if to := (tracking.Address{Integration: integration}); fromWebhook && tracking.WasSent(w.Recipients.Peek(to)) {
-		w.System(to).NoteProposals(s.Stamp)
+	if to := (tracking.Address{Integration: integration}); fromWebhook && tracking.WasSent(sy.w.Recipients.Peek(to)) {
+		sy.At(to).NoteProposals(s.Stamp)
 	}
 }

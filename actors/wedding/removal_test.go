@@ -140,7 +140,7 @@ func TestARemovalEndsAToken(t *testing.T) {
 	if key, version, err := s.Verify(token); key != florist || version != s.Version || err != nil {
 		t.Fatalf("got %q, %d, %v", key, version, err)
 	}
-	s.RemoveParticipant("florist", s.now)
+	s.Staffing().Remove("florist", s.now)
 	if _, _, err := s.Verify(token); !errors.Is(err, facts.ErrNotFound) {
 		t.Errorf("after the removal: got %v, want %v", err, facts.ErrNotFound)
 	}
@@ -169,7 +169,7 @@ func TestRemovedSupplierStaysRemoved(t *testing.T) {
 		"new booking":          {said: said{kind: "booking.confirmed"}, minute: 40, back: true},
 	} {
 		w := mergeAll("w", []*facts.Statement{update(details).onDashboard("band", 1, 1)})
-		removed := w.RemoveParticipant("band", merged.Add(removedAt*time.Minute))
+		removed := w.Staffing().Remove("band", merged.Add(removedAt*time.Minute))
 		st := c.said.onDashboard("band", 20, c.minute)
 		st.Author = c.author
 		if w.Merge(merged, st); !removed || w.Admits(band) != c.back {

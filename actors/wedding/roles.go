@@ -13,29 +13,29 @@ import (
 
 // Refresh gives the participants without a role of their own the current role of their contact, and updates their items. From its
 // first call on, new participants get that role too.
-func (w *Wedding) Refresh(now time.Time) {
-	if w.Sheets != nil {
-		if w.ContactRoles == "" { // an earlier release may have read the times in a list differently
-			w.Sheets.Basis = ""
+func (st Staffing) Refresh(now time.Time) {
+	if st.w.Sheets != nil {
+		if st.w.ContactRoles == "" { // an earlier release may have read the times in a list differently
+			st.w.Sheets.Basis = ""
 		}
-		defer w.noteChanges(w.beginChange(), now)
+		defer st.w.noteChanges(st.w.beginChange(), now)
 	}
-	w.resolveRoles()
-	w.Vacancies.close(w.Participants)
+	st.resolveRoles()
+	st.w.Vacancies.close(st.w.Participants)
 }
 
 // noteJoined resolves the roles after a participant has been added, unless the wedding has never been refreshed.
-func (w *Wedding) noteJoined() {
-	if w.ContactRoles != "" {
-		w.resolveRoles()
+func (st Staffing) noteJoined() {
+	if st.w.ContactRoles != "" {
+		st.resolveRoles()
 	}
 }
 
 // resolveRoles takes the hash first, so that it is outdated if a contact changes meanwhile.
-func (w *Wedding) resolveRoles() {
-	if w.policy != nil {
-		w.ContactRoles = team.HashRoles(w.policy, collect.Map(w.Participants.Active(), (*team.Participant).PersonKey))
-		w.Participants.ResolveRoles(w.policy)
+func (st Staffing) resolveRoles() {
+	if st.w.policy != nil {
+		st.w.ContactRoles = team.HashRoles(st.w.policy, collect.Map(st.w.Participants.Active(), (*team.Participant).PersonKey))
+		st.w.Participants.ResolveRoles(st.w.policy)
 	}
 }
 

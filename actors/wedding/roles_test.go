@@ -37,8 +37,8 @@ func TestRefreshOfAnEarlierReleasesWeddings(t *testing.T) {
 		w := records[c.id]
 		version := w.Version
 		w.SetPolicy(floristContacts{})
-		w.Refresh(w.Changed.Add(time.Hour))
-		w.Refresh(w.Changed.Add(time.Hour))
+		w.Staffing().Refresh(w.Changed.Add(time.Hour))
+		w.Staffing().Refresh(w.Changed.Add(time.Hour))
 		var items []string
 		for _, item := range w.RunSheet(nil).Items {
 			items = append(items, item.ID+"@"+item.Time)

@@ -1,33 +1,15 @@
 package wedding
 
 import (
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/editing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 )
-
-// CheckParticipants returns an error if a published schedule names a participant that it cannot name. scope is Statement.Scope.
-func (w *Wedding) CheckParticipants(list json.RawMessage, scope string, mayJoin func(id string) bool) *event.FieldError {
-	return runsheet.CheckParticipants(list, w.Participants, scope, mayJoin)
-}
-
-// FixAt gives an item the fixed start that a time such as 2027-06-11T10:00:00+02:00 has at this wedding. Its error is an *event.FieldError.
-func (w *Wedding) FixAt(item *runsheet.Item, start string) error {
-	return runsheet.FixAt(w.Facts, item, start)
-}
-
-// CopyItems returns another wedding's items for this one, whose ceremony begins at the given minutes. They keep their roles and their
-// distance from the ceremony, except on other days. Places and notes are about the other couple, so they are left out.
-func (w *Wedding) CopyItems(other *Wedding, ceremony int, timed bool) (items []runsheet.Item) {
-	return w.Schedule().CopyItems(other.Schedule(), ceremony, timed)
-}
 
 // RunSheet returns what an owner may see of the schedule. A nil owner sees everything.
 func (w *Wedding) RunSheet(owner facts.Owner) runsheet.RunSheet {

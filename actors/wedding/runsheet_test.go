@@ -33,9 +33,9 @@ func TestRepeatedHour(t *testing.T) {
 		t.Error("the DJ is not told of a move from the first 02:30 to the second")
 	}
 	var item runsheet.Item
-	err := errors.Join(s.FixAt(&item, "2027-10-31T02:30:00+02:00"), s.FixAt(&item, "2027-10-31T02:30:00+01:00"))
+	err := errors.Join(runsheet.FixAt(s.Facts, &item, "2027-10-31T02:30:00+02:00"), runsheet.FixAt(s.Facts, &item, "2027-10-31T02:30:00+01:00"))
 	factstest.WantFieldError(t, err, "start", "clocks repeat")
-	if s.must(s.FixAt(&item, "2027-10-28T22:30:00Z")); item.Day != -1 || item.Time != "00:30" {
+	if s.must(runsheet.FixAt(s.Facts, &item, "2027-10-28T22:30:00Z")); item.Day != -1 || item.Time != "00:30" {
 		t.Errorf("the item is fixed at %s on day %d, want 00:30 on day -1", item.Time, item.Day)
 	}
 }
@@ -162,7 +162,7 @@ func TestWhoeverIsHiredForARoleGetsItsItems(t *testing.T) {
 	if got, want := s.warnings(nil), "unfilled: Nobody is hired as Harpiste yet, for Harp."; got != want {
 		t.Errorf("the warnings are %q, want %q", got, want)
 	}
-	invalid := s.SetParticipant(team.Participant{ID: "ida", Role: "HARPISTÉ", Owner: facts.Owner{"supplierId": "9"}}, s.now)
+	invalid := s.Staffing().Set(team.Participant{ID: "ida", Role: "HARPISTÉ", Owner: facts.Owner{"supplierId": "9"}}, s.now)
 	if invalid != nil {
 		t.Fatal(invalid)
 	}

@@ -51,7 +51,7 @@ func newStage(tb testing.TB, before time.Duration, kinds ...string) *stage {
 
 func (s *stage) join(id, supplier string, kinds ...string) {
 	s.t.Helper()
-	err := s.SetParticipant(team.Participant{
+	err := s.Staffing().Set(team.Participant{
 		ID:    id,
 		Role:  id,
 		Phone: "+49" + supplier,

@@ -110,7 +110,7 @@ func (f *draftFiller) copy(other *wedding.Wedding) {
 	if !timed {
 		f.notes = append(f.notes, "The ceremony has no time yet, so the items have the other wedding’s times.")
 	}
-	for _, item := range f.w.CopyItems(other, minutes, timed) {
+	for _, item := range f.w.Schedule().CopyItems(other.Schedule(), minutes, timed) {
 		f.add(item)
 	}
 }

@@ -136,14 +136,14 @@ func (f itemFields) read(w *wedding.Wedding, old runsheet.ScheduledItem, partial
 		return item, &event.FieldError{Field: "id", Reason: fmt.Sprintf("%.80q does not match the item's id; leave it out", id)}
 	case f["end"] != nil && f["duration"] == nil && start == "":
 		return item, &event.FieldError{Field: "end", Reason: "cannot be set; give the duration in minutes"}
-	case keepsTime && w.FixAt(&atStart, start) == nil && atStart.Time != old.Time: // only start was edited
+	case keepsTime && runsheet.FixAt(w.Facts, &atStart, start) == nil && atStart.Time != old.Time: // only start was edited
 		return atStart, nil
 	case fixed && !follows && noOffset:
 		item.After, item.Offset = "", 0
 	case follows && !fixed && noDay:
 		item.Time, item.Day = "", 0
 	case onlyStart && startApplies:
-		err = w.FixAt(&item, start)
+		err = runsheet.FixAt(w.Facts, &item, start)
 	}
 	return item, err
 }

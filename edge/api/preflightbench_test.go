@@ -42,7 +42,7 @@ func seasonWedding(number int, now time.Time) (*wedding.Wedding, error) {
 	for i := range seasonPeople {
 		id := fmt.Sprint("s", i+seasonPeople*rand.N(seasonSuppliers/seasonPeople))
 		p := team.Participant{ID: id, Role: "florist", Name: "Supplier " + id, Owner: facts.Owner{"supplierId": id}, Channels: []string{"supplier:dashboard:" + id}}
-		if err := w.SetParticipant(p, now); err != nil {
+		if err := w.Staffing().Set(p, now); err != nil {
 			return nil, err
 		}
 		r := w.Recipients.Ensure(tracking.Address{Integration: id, To: id + "@suppliers.example"})

@@ -136,7 +136,7 @@ func (n *weddingNode) store(count int, suppliers func(wedding int) []string) {
 			said.Read(newEvent(said.Channel, "timeline.updated", fmt.Sprintf(`{"coupleName":"Couple %d","ceremonyTime":%q,"venue":"Old Mill"}`, i, start)), nil)
 			w.Merge(now, &said)
 			for _, id := range suppliers(i) {
-				if err := w.SetParticipant(team.Participant{ID: id, Owner: facts.Owner{"supplierId": id}}, now); err != nil {
+				if err := w.Staffing().Set(team.Participant{ID: id, Owner: facts.Owner{"supplierId": id}}, now); err != nil {
 					return err
 				}
 			}

@@ -165,7 +165,7 @@ func withoutRepeats(parts []part) []part {
 // pendingMessageOf describes a delivery's events about one wedding.
 func (c *Composer) pendingMessageOf(d *event.Delivery, parts []part) messaging.PendingMessage {
 	last := parts[len(parts)-1]
-	pending := c.Weddings.PendingMessageOf(last.match, last.statement)
+	pending := c.Weddings.Reporter().PendingMessageOf(last.match, last.statement)
 	requested := d.Replay > 0 && d.Failed == nil || origin.Unmapped(d)
 	pending.Again = requested || len(parts) > 1 && slices.ContainsFunc(parts, part.hasText)
 	if slices.ContainsFunc(parts, func(p part) bool { return !maps.Equal(p.statement.Author, pending.Author) }) {

@@ -173,7 +173,7 @@ func (c *Composer) Preview(w *wedding.Wedding, r keeper.Routed, events []*event.
 	for _, ev := range events {
 		s.parts = append(s.parts, c.newPart(ev, r.Match))
 	}
-	pending := c.Weddings.PendingMessageOf(r.Match, s.parts[0].statement)
+	pending := c.Weddings.Reporter().PendingMessageOf(r.Match, s.parts[0].statement)
 	pending.Again, pending.Viewer = true, nil
 	if !w.Admits(pending.Owner) { // a wedding that one event describes may have no participants
 		pending.Owner = nil

@@ -51,7 +51,7 @@ func (c *Composer) applyLink(m *messageBuilder) error {
 }
 
 func (c *Composer) link(l *keeper.MessageContent) {
-	l.Summary.Token, l.Summary.Link = l.Token, c.Weddings.Link(l.Token)
+	l.Summary.Token, l.Summary.Link = l.Token, c.Weddings.URLs().Link(l.Token)
 }
 
 // applyMapping gives each event the current facts, and then its mapping's fields. Only a digest keeps its events apart.

@@ -129,14 +129,14 @@ func (g *Gate) compare(ctx context.Context, v verdict, ev *event.Event, w *weddi
 		v.problems[name] = cmp.Or(v.problems[name], problem)
 	}
 	if list := publishedList(st); list != nil && v.problems[facts.Schedule] == "" {
-		v.noteList(w.CheckParticipants(list, st.Scope, g.hasContact))
+		v.noteList(runsheet.CheckParticipants(list, w.Participants, st.Scope, g.hasContact))
 	}
 	if facts.StatedBooking(st) != "" && facts.NamesOtherSupplier(st) && !w.PlannedBy(st.Author) {
 		v.problems[wedding.SubjectEvent] = fmt.Sprintf("supplierId is %.80q, but a supplier speaks only for their own bookings", st.Supplier)
 	}
 	values := st.Values()
 	unnamed := values[facts.Couple]+values[facts.Start]+values[facts.Date] == ""
-	if w.V == 0 && len(w.Facts) == 0 && unnamed && g.Weddings.WasDeleted(ctx, st.Named()[0]) {
+	if w.V == 0 && len(w.Facts) == 0 && unnamed && g.Weddings.Deletions().Has(ctx, st.Named()[0]) {
 		v.problems[wedding.SubjectEvent] = fmt.Sprintf("wedding %q has been deleted; to create it again, give its coupleName or ceremonyTime", st.Named()[0].ID)
 	}
 	v.warning = warningFor(w, st)

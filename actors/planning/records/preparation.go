@@ -62,7 +62,7 @@ func (p *preparation) run(ctx context.Context) error {
 	}
 	p.identify(out, w)
 	if w != nil && p.attempt.Format().Message { // fill replaces it, unless the owner has left
-		out.News = w.System(p.address()).Farewell()
+		out.News = w.Systems().At(p.address()).Farewell()
 	}
 	p.attempt.wedding = out
 	switch duplicate, _ := origin.Removed(d); {
@@ -168,7 +168,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 	if len(d.Contents) > 0 {
 		request.Content = d.Contents[0]
 	}
-	system := w.System(p.address())
+	system := w.Systems().At(p.address())
 	a.written = &tracking.Written{Facts: system.Fill(a.wedding, request), Version: w.Version, TwoWay: p.in.Channel != ""}
 	a.written.Destination = keeper.DestinationOf(p.in)
 	if a.Format().Message {

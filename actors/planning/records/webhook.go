@@ -131,7 +131,7 @@ func (s *Service) weddingOf(ctx context.Context, in *event.Integration, m *event
 
 // screen amends a message by a copy of its wedding. The wedding itself learns of the message once that is stored.
 func (s *Service) screen(integration string, w *wedding.Wedding, m *event.Message, change *record.Change) {
-	system, hook := w.System(tracking.Address{Integration: integration}), recordsync.ReadWebhook(m, change)
+	system, hook := w.Systems().At(tracking.Address{Integration: integration}), recordsync.ReadWebhook(m, change)
 	found := system.Screen(hook, s.Now())
 	m.Withheld = !system.Amend(m, hook, found)
 	if len(hook.Values) == 0 && !hook.Cancels {

@@ -102,7 +102,7 @@ func (d *Dispatcher) publish(ctx context.Context, w *wedding.Wedding, n messagin
 func (d *Dispatcher) describe(w *wedding.Wedding, n messaging.Notice) event.PlannerNotice {
 	sum := w.Snapshot().Summary(&facts.Statement{})
 	about := event.PlannerNotice{
-		CoupleID: w.ID, CoupleName: sum.Couple, CeremonyTime: sum.Start, Link: d.Weddings.Page(w.ID),
+		CoupleID: w.ID, CoupleName: sum.Couple, CeremonyTime: sum.Start, Link: d.Weddings.URLs().Page(w.ID),
 		State: string(n.State), Phone: n.Phone, Version: n.Version,
 	}
 	var roles []string

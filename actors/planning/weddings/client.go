@@ -151,7 +151,7 @@ func (*Client) WithOutboxWait(ctx context.Context, waited time.Duration) context
 }
 
 // LinkURL returns the URL with which links in messages begin, or "" if they have none.
-func (c *Client) LinkURL() string { return strings.TrimSuffix(c.s.LinkPrefix(), "/c/") }
+func (c *Client) LinkURL() string { return strings.TrimSuffix(c.s.URLs().LinkPrefix(), "/c/") }
 
 // Unheard returns why the replies to the mails of the client's agency may not arrive, or nil if they do.
 func (c *Client) Unheard(ctx context.Context) *readiness.Unheard {

@@ -41,7 +41,7 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 			return err
 		}
 		if len(w.Notices) == 0 {
-			if err := c.s.NoteDeleted(ctx, w); err != nil {
+			if err := c.s.Deletions().Note(ctx, w); err != nil {
 				return err
 			}
 			return c.s.Command(ctx, id, &keeper.Delete{})
@@ -63,7 +63,7 @@ func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version 
 
 // DeletedAt returns when the wedding with a name was recently deleted, other than through the outbox. Otherwise it returns zero.
 func (c *Client) DeletedAt(ctx context.Context, name event.WeddingName) (time.Time, error) {
-	d, err := c.s.DeletionOf(ctx, name)
+	d, err := c.s.Deletions().Last(ctx, name)
 	if d == nil || d.ByOutbox {
 		return time.Time{}, err
 	}

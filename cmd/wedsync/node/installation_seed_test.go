@@ -193,7 +193,7 @@ func (in *installation) modelOfTeam(model []byte, n int) teamModel {
 	in.must(event.Decode(bytes.ReplaceAll(model, []byte(teamMark(0)), []byte(teamMark(n))), &w))
 	dir := in.System.Weddings().Directory().(*keeper.Directory)
 	w.SetPolicy(dir.Policy())
-	w.Refresh(time.Now())
+	w.Staffing().Refresh(time.Now())
 	w.Ways = dir.Ways(w.Entry())
 	entry, err1 := event.Encode(w.Entry())
 	facts, err2 := event.Encode(map[string]any{"facts": w.Facts, "history": w.History, "sheets": w.Sheets})

@@ -35,7 +35,7 @@ func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[
 			fields.clearOthers("title", "time", "day", "after", "offset", "duration", "place", "note", participantsField, "roles", "info")
 		}
 		var item runsheet.Item
-		if fields.text("time") == "" && fields.text("after") == "" && moved.FixAt(&item, fields.text(startField)) == nil {
+		if fields.text("time") == "" && fields.text("after") == "" && runsheet.FixAt(moved.Facts, &item, fields.text(startField)) == nil {
 			delete(fields, startField)
 			delete(fields, "end")
 			fields["time"], fields["day"], fields["offset"] = encode(item.Time), encode(item.Day), encode(0)

@@ -249,7 +249,7 @@ func (p *plan) completeItem(key rowKey, changed Fields, moves bool) {
 	if row.text(startField) != "" && row.text("time") == "" && row.text("after") == "" {
 		here := p.sum(placeOf(item))
 		var wanted runsheet.Item
-		if state[placement] == "" && (p.wedding.FixAt(&wanted, row.text(startField)) != nil || placeOf(wanted) == placeOf(item)) {
+		if state[placement] == "" && (runsheet.FixAt(p.wedding.Facts, &wanted, row.text(startField)) != nil || placeOf(wanted) == placeOf(item)) {
 			state[placement] = fieldState(here)
 		}
 		if moves && state[placement].sum() == here {

@@ -32,7 +32,7 @@ func (s *story) book(start time.Time) {
 	ceremony := &runsheet.Item{Title: "Ceremony"}
 	items := map[string]*runsheet.Item{facts.Ceremony: ceremony}
 	for _, p := range s.suppliers {
-		if invalid := s.w.SetParticipant(team.Participant{ID: p.id(), Owner: p.owner}, s.now); invalid != nil {
+		if invalid := s.w.Staffing().Set(team.Participant{ID: p.id(), Owner: p.owner}, s.now); invalid != nil {
 			panic(invalid)
 		}
 		if items[p.id()] = &p.item; p.item.After != "" {

@@ -195,7 +195,7 @@ func (m *model) join(s *supplier) {
 	s.active, s.notify = true, cmp.Or(notify, s.notify)
 	m.log("%s joins; kept up to date: %v", s.name, m.kept(s))
 	m.command(true, func() {
-		if invalid := m.w.SetParticipant(team.Participant{ID: s.name, Owner: s.owner, Channels: []string{s.channel}, Notify: notify}, m.now); invalid != nil {
+		if invalid := m.w.Staffing().Set(team.Participant{ID: s.name, Owner: s.owner, Channels: []string{s.channel}, Notify: notify}, m.now); invalid != nil {
 			panic(invalid)
 		}
 	})
@@ -210,7 +210,7 @@ func (m *model) leave(s *supplier) {
 	}
 	m.command(false, func() {
 		roster := m.w.Participants.Roster()
-		m.w.RemoveParticipant(s.name, m.now)
+		m.w.Staffing().Remove(s.name, m.now)
 		m.w.Messenger().TellRemoved(m.w.Bind(m), roster, nil, m.now)
 	})
 }
