@@ -12,15 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event/address"
 )
 
-// Planner holds the addresses that get the events that the planner must see, without a mapping. Nothing is stored for
-// them, so there is nothing to prune or to clean up. All nodes need the same values.
-type Planner struct {
-	Email    string   // may be empty
-	Mobile   string   // in E.164 form; may be empty
-	Accounts []string // the integrations that may send to them, in order of preference
-}
-
-// Planners finds the addresses of the planners, and the accounts that send to them.
+// Planners finds the addresses of the planners, and the accounts that send to them. They get the events that a planner must see
+// without a mapping, so there is nothing to prune or to clean up.
 type Planners struct {
 	r    *Registry
 	find atomic.Pointer[func(agency string) []string] // see Use

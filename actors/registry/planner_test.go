@@ -15,7 +15,8 @@ func TestPlannerNeedsNoMapping(t *testing.T) {
 	n := start(t)
 	const email, mobile = "ines@agency.example", "+34612345678"
 	r, err := registry.Open(t.Context(), registry.Config{
-		Store: n.store, Sealer: n.sealer, Planner: registry.Planner{Email: email, Mobile: mobile, Accounts: []string{"gone", "theirs", "chat", "texts", "post"}},
+		Store: n.store, Sealer: n.sealer,
+		Fixed: registry.Settings{PlannerEmail: email, PlannerMobile: mobile, Accounts: []string{"gone", "theirs", "chat", "texts", "post"}},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,8 +72,7 @@ type Config struct {
 	RequireTLS bool
 	Owners     event.OwnerLimits     // see OwnerLimits for defaults
 	Metrics    prometheus.Registerer // if nil, metrics are not exported
-	Planner    Planner
-	Fixed      Settings // each field that is set takes precedence over the stored one
+	Fixed      Settings              // each field that is set takes precedence over the stored one
 	// Google is the client of the Google calendars that have none of their own.
 	Google contract.OAuthClient
 	// Upgrade knows which releases the other nodes run. It is nil if there are none.
@@ -87,10 +85,6 @@ func (c Config) WithDefaults() Config {
 		c.Now = c.Clock.Now
 	}
 	c.Owners = c.Owners.WithDefaults()
-	c.Fixed.PlannerEmail, c.Fixed.PlannerMobile = cmp.Or(c.Fixed.PlannerEmail, c.Planner.Email), cmp.Or(c.Fixed.PlannerMobile, c.Planner.Mobile)
-	if len(c.Fixed.Accounts) == 0 {
-		c.Fixed.Accounts = c.Planner.Accounts
-	}
 	return c
 }
 
