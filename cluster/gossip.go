@@ -175,8 +175,8 @@ func (g *Gossip) SetState(s State) {
 	_ = g.change(func(m *meta) { m.State = s }) // cannot fail: the metadata does not grow
 }
 
-// SetHolding announces that this node now has log data on disk. The change spreads as described for SetState.
-func (g *Gossip) SetHolding() {
+// SetHasData announces that this node now has log data on disk. The change spreads as described for SetState.
+func (g *Gossip) SetHasData() {
 	_ = g.change(func(m *meta) { m.Empty = false }) // cannot fail: the metadata does not grow
 }
 

@@ -72,16 +72,15 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
-	// HasOlderNodes makes Open create a new shared log in format 1 if it returns true. It may be nil.
-	HasOlderNodes func() bool
-	// Members returns the names of the running nodes that read format 2, including this one, and of those that do not; left is
-	// ignored. Open switches a shared log to format 2 if unready is empty, once ready has every node that is using the log.
+	// Members returns the names of the running nodes that read format 2, including this one, and of those that do not.
+	// Open switches a shared log to format 2 if unready is empty, once ready has every node that is using the log.
 	// If Members is nil, as for a backup, the log keeps its format.
-	Members func() (ready, unready, left []string)
+	Members func() (ready, unready []string)
 
 	restoring bool // a backup is being restored into the log
 	salvaging bool // Open is a step of a salvage
 
+	firstFormat    bool          // tests create a shared log in format 1
 	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
 	createFallback time.Duration // overrides the constant of that name in tests
 

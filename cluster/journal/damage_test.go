@@ -120,7 +120,7 @@ func expectDamaged(t *testing.T, cfg journal.Config, texts ...string) {
 
 func salvage(t *testing.T, cfg journal.Config) journal.Salvaged {
 	t.Helper()
-	s, err := journal.Salvage(t.Context(), cfg)
+	s, err := journal.Salvage(t.Context(), cfg, nil)
 	must(t, err)
 	return s
 }
@@ -172,19 +172,19 @@ func TestInterruptedSalvageMustBeRepeated(t *testing.T) {
 			t.Helper()
 			obstacle := filepath.Join(cfg.Dir, weddingBlocks, "2.blk.new", "obstacle")
 			must(t, os.MkdirAll(obstacle, 0o700))
-			_, err := journal.Salvage(t.Context(), cfg)
+			_, err := journal.Salvage(t.Context(), cfg, nil)
 			must(t, os.RemoveAll(filepath.Dir(obstacle)))
 			return err
 		},
 		"before the gap": func(t *testing.T, cfg journal.Config) error {
 			t.Helper()
 			cfg.SetFsync(func(*os.File) error { return interrupted })
-			_, err := journal.Salvage(t.Context(), cfg)
+			_, err := journal.Salvage(t.Context(), cfg, nil)
 			return err
 		},
 		"after the gap": func(t *testing.T, cfg journal.Config) error {
 			t.Helper()
-			_, err := journal.SalvageWith(t.Context(), cfg, func(context.Context, *journal.Journal) error { return interrupted })
+			_, err := journal.Salvage(t.Context(), cfg, func(context.Context, *journal.Journal) error { return interrupted })
 			return err
 		},
 	} {
@@ -201,7 +201,7 @@ func TestInterruptedSalvageMustBeRepeated(t *testing.T) {
 			expectError(t, journal.BackupStopped(t.Context(), cfg.Dir, cfg.Logger, folder{}.create, nil), journal.ErrDamaged)
 
 			var gaps []layout.Gap
-			s, err := journal.SalvageWith(t.Context(), cfg, func(ctx context.Context, j *journal.Journal) (err error) {
+			s, err := journal.Salvage(t.Context(), cfg, func(ctx context.Context, j *journal.Journal) (err error) {
 				gaps, err = j.Gaps(ctx)
 				return err
 			})

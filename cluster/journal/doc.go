@@ -4,16 +4,17 @@
 //
 // # Parts
 //
-// Each part is a package in the directory internal. It owns its state, locks and goroutines, and gets what it needs
-// from open.go. A part imports only parts of lower layers, and never this package.
+// Each part is a package. It owns its state, locks and goroutines, and gets what it needs from open.go. A part imports only
+// parts of lower layers, and never this package. The parts that callers use are directly below this folder, and most are
+// fields of [Journal]. The others are in the folder internal.
 //
-//	Journal           opens and closes the parts, and forwards its methods to them
+//	Journal           opens and closes the parts
 //	│
 //	├─ backend        the three ways to run a log: Single, Cluster and External
 //	│  eventlog       appending events, their history, and live listeners
 //	│  shards         taking a shard over, and reading its events and its queue
 //	│  retention      removing old events, and making room for new ones
-//	│  erasure        erasing a person's data
+//	│  eraser         erasing a person's data
 //	│  backup         backups, restores and salvage
 //	│
 //	├─ assets         creating and opening streams and buckets; the marker and the format
@@ -26,12 +27,12 @@
 //	│  weddinglog     the writes of package weddingstore
 //	│
 //	├─ space          deleting, purging and evicting messages; enlarging a stream
-//	│  messaging      messages between nodes
+//	│  bus            messages between nodes
 //	│  integrity      finding and reporting damaged files
 //	│
 //	├─ natsconn       the five connections, and following reconnects and elections
 //	│  durability     syncing a single node's files
-//	│  health         the state of this node's disk and replica
+//	│  nodehealth     the state of this node's disk and replica
 //	│
 //	├─ layout         names, subjects, definitions, sizes and encodings of what is stored
 //	│
@@ -39,11 +40,8 @@
 //	   debounce       saving several changes with one write
 //	   unread         how far this node's readers are
 //
-// The other packages in that directory import no part. Each has one mechanism, such as reading a stream (jsclient),
+// The remaining packages import no part. Each has one mechanism, such as reading a stream (jsclient),
 // releasing scheduled deliveries (scheduled) or administering the core nodes (cores).
-//
-// A method of Journal has the contract, and the part has the code. A part's types are exported here as aliases, and the part
-// documents their fields and methods.
 //
 // # Where to make a change
 //
@@ -109,7 +107,7 @@
 //
 // # Messages between nodes
 //
-// A Topic broadcasts to all nodes, at most once. Post sends a one-way message to one node, and carries the batches of package
+// A bus.Topic broadcasts to all nodes, at most once. Bus.Post sends a one-way message to one node, and carries the batches of package
 // peers. Both use the log connection and store nothing.
 //
 // # Goroutines

@@ -7,6 +7,12 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
+// CreateInFirstFormat makes Open create a new shared log as release 1.4 did.
+func (c *Config) CreateInFirstFormat() { c.firstFormat = true }
+
+// Upgraded reports whether this node writes format 2.
+func (j *Journal) Upgraded() bool { return j.catalog.Upgraded() }
+
 // BeginSwitch takes the first of the two steps in which release 1.5 switches the format.
 func (j *Journal) BeginSwitch(ctx context.Context) error {
 	return j.catalog.ChangeMarker(ctx, func(m *assets.Marker) { m.Format, m.Switching = layout.Format, true })

@@ -16,7 +16,7 @@ import (
 )
 
 // besideOlderNodes makes a node create a shared log in format 1.
-func besideOlderNodes(c *journal.Config) { c.HasOlderNodes = func() bool { return true } }
+func besideOlderNodes(c *journal.Config) { c.CreateInFirstFormat() }
 
 func wantBackupFormat(t *testing.T, f folder, want int) {
 	t.Helper()
@@ -62,7 +62,7 @@ func TestSingleNodeSwitchesFormatOfExternalLog(t *testing.T) {
 // withMembers lists the members that a node knows, which all read format 2.
 func withMembers(ready ...string) func(*journal.Config) {
 	return func(c *journal.Config) {
-		c.Members = func() (_, _, _ []string) { return ready, nil, nil }
+		c.Members = func() (_, _ []string) { return ready, nil }
 	}
 }
 
@@ -130,11 +130,11 @@ func TestInterruptedFormatSwitchIsFinished(t *testing.T) {
 func withLateGossip(old string) func(*journal.Config) {
 	return func(c *journal.Config) {
 		var calls atomic.Int32
-		c.Members = func() (_, unready, _ []string) {
+		c.Members = func() (_, unready []string) {
 			if calls.Add(1) > 1 {
 				unready = []string{old}
 			}
-			return []string{c.Node}, unready, nil
+			return []string{c.Node}, unready
 		}
 	}
 }

@@ -241,7 +241,7 @@ func (j *Journal) openDirectory() (err error) {
 	j.Integrity = &integrity.Checker{Life: j.life, Node: j.cfg.Node, Mode: j.plan.Mode, Dir: j.dir, Path: j.path, Logger: j.log}
 	j.catalog, err = assets.New(assets.Config{
 		Path: j.path, Dir: j.dir, Plan: j.plan, WantedShards: j.cfg.Shards, Restoring: j.cfg.restoring, Logger: j.log,
-		LeaseTTL: j.cfg.LeaseTTL, HasOlderNodes: j.cfg.HasOlderNodes, Members: j.cfg.Members,
+		LeaseTTL: j.cfg.LeaseTTL, FirstFormat: j.cfg.firstFormat, Members: j.cfg.Members,
 	})
 	return err
 }

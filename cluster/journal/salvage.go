@@ -22,10 +22,9 @@ type Salvaged struct {
 // Salvage makes the damaged log of a stopped single node usable again. It keeps every readable message, and copies of the
 // damaged files. A lost change can bring an earlier value back. Salvage fails with the errors of Open, or if cfg.Dir does not
 // contain a single node's log. After an interruption, Open fails with ErrDamaged until Salvage has been repeated.
-func Salvage(ctx context.Context, cfg Config) (Salvaged, error) { return SalvageWith(ctx, cfg, nil) }
-
-// SalvageWith calls Salvage with a last step, review, which runs if the log has a new [Gap]. It is repeated after an interruption.
-func SalvageWith(ctx context.Context, cfg Config, review func(context.Context, *Journal) error) (s Salvaged, err error) {
+//
+// review may be nil. It runs as the last step if the log has a new [layout.Gap], and is repeated after an interruption.
+func Salvage(ctx context.Context, cfg Config, review func(context.Context, *Journal) error) (s Salvaged, err error) {
 	if cfg.Cluster != nil || cfg.URL != "" {
 		return s, errors.New("only the embedded log of a single node can be salvaged; a damaged core node copies the log when it starts")
 	}

@@ -25,7 +25,7 @@ func ReleaseLoop(shard int) string {
 	return "releasing the held deliveries of shard " + strconv.Itoa(shard)
 }
 
-// releaseScheduled moves scheduled deliveries to the work queue when they are due, or when their mapping no longer holds them.
+// releaseScheduled moves scheduled deliveries to the work queue when they are due, or when their mapping no longer delays them.
 func (h *Handle) releaseScheduled(ctx context.Context) {
 	clk := h.cfg.Runtime.Clock
 	loop := clk.NewLoop(ReleaseLoop(h.Number))

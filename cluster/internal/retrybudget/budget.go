@@ -15,9 +15,9 @@ import (
 const (
 	// Slots is the number of concurrent retries.
 	Slots = 32
-	// A slot is free again after slowHold if its retry has no response yet, and failedHold after its retry has failed.
-	slowHold   = time.Second
-	failedHold = 250 * time.Millisecond
+	// A slot is free again after slowWait if its retry has no response yet, and failedWait after its retry has failed.
+	slowWait   = time.Second
+	failedWait = 250 * time.Millisecond
 	// waivedFor is how long Waive lasts.
 	waivedFor = time.Second
 )
@@ -51,7 +51,7 @@ func (b *Budget) Take(ctx context.Context, stop <-chan struct{}) *Slot {
 	}
 	select {
 	case b.taken <- struct{}{}:
-		return &Slot{free: time.AfterFunc(slowHold, func() { <-b.taken })}
+		return &Slot{free: time.AfterFunc(slowWait, func() { <-b.taken })}
 	case <-waived:
 		return &Slot{}
 	case <-ctx.Done():
@@ -77,7 +77,7 @@ func (s *Slot) Finish(failed bool) {
 		return
 	}
 	if failed {
-		s.free.Reset(failedHold)
+		s.free.Reset(failedWait)
 	} else {
 		s.free.Reset(0)
 	}

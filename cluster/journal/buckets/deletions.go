@@ -32,7 +32,7 @@ const (
 	oldestTimeout = 2 * time.Minute
 )
 
-// ExpiringAt returns a view of the bucket whose DeleteWithNote and DeleteRevision write markers that expire; see [Journal.ExpireDeletions].
+// ExpiringAt returns a view of the bucket whose DeleteWithNote and DeleteRevision write markers that expire; see [Set.ExpireDeletions].
 // The zero time means never.
 func (b *Bucket) ExpiringAt(at time.Time) *Bucket {
 	view := *b

@@ -149,19 +149,19 @@ func (s Selection) client(_ uint64, data []byte) bool {
 
 func (er *Eraser) erase(ctx context.Context, name, subject string, selects func(*jetstream.RawStreamMsg) bool, only bool) (int, error) {
 	var found []uint64
-	holding := map[int]bool{} // the shards of the selected scheduled deliveries
+	affected := map[int]bool{} // the shards of the selected scheduled deliveries
 	err := er.Jet.Scan(ctx, name, subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
 		if !selects(m) {
 			return
 		}
 		if found = append(found, m.Sequence); strings.HasPrefix(m.Subject, "wait.") {
-			holding[evsubject.Shard(m.Subject)] = true
+			affected[evsubject.Shard(m.Subject)] = true
 		}
 	})
 	if err != nil || only {
 		return len(found), err
 	}
-	defer er.Scheduled.NoticeErased(holding)
+	defer er.Scheduled.NoticeErased(affected)
 	if name == layout.Events && len(found) > 0 {
 		er.Forget(found)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Sentinel errors, which package journal exports.
+// Sentinel errors, which package journal repeats beside the others.
 var (
 	ErrNewer     = errors.New("the store was written by a newer release")
 	ErrTaken     = errors.New("another node has worked on the shard: take it over again")

@@ -126,7 +126,7 @@ func dueOf(subject string) (time.Time, bool) {
 // that is full of scheduled deliveries could never be emptied.
 const scheduledShare = 8
 
-// CheckRoom fails with ErrFull if there is no more room to hold deliveries.
+// CheckRoom fails with ErrFull if there is no more room for scheduled deliveries.
 func (st *Store) CheckRoom(ctx context.Context) error {
 	const doing = "storing held deliveries"
 	info, err := st.Client.Info(ctx, st.Stream)
@@ -263,7 +263,7 @@ func (st *Store) NoticeErased(shards map[int]bool) {
 	}
 }
 
-// LaneKey identifies a delivery's lane in the result of Queue.HeldLanes.
+// LaneKey identifies a delivery's lane in the result of Store.Lanes.
 func LaneKey(d *event.Delivery) string { return tokenOf(d.Channel) + tokenOf(d.Recipient) }
 
 // Lanes returns the LaneKey of each of an integration's lanes that has scheduled deliveries. Keys may be repeated.

@@ -33,7 +33,7 @@ type Queue struct {
 func (wq *Store) Queue(integration string) *Queue { return &Queue{store: wq, integration: integration} }
 
 // Append stores deliveries in order, and returns the positions of those that are durable. It stops at the first
-// failure. A delivery with a NotBefore time is scheduled, as with Journal.Enqueue.
+// failure. A delivery with a NotBefore time is scheduled, as with Store.Enqueue.
 //
 // Calls with the same id and deliveries are deduplicated. If id is empty, Append deduplicates as Enqueue does.
 func (q *Queue) Append(ctx context.Context, id string, ds []*event.Delivery) (positions []uint64, err error) {
@@ -223,7 +223,7 @@ func (q *Queue) SyncRemovals(ctx context.Context) error {
 	return q.store.Syncer.Stream(ctx, layout.Work, disksync.All)
 }
 
-// ScheduledLanes returns the HoldKey of each of the integration's lanes that has scheduled deliveries. Keys may be repeated.
+// ScheduledLanes returns the scheduled.LaneKey of each of the integration's lanes that has scheduled deliveries. Keys may be repeated.
 func (q *Queue) ScheduledLanes(ctx context.Context) (keys []string, err error) {
 	return q.store.Scheduled.Lanes(ctx, q.integration)
 }

@@ -152,7 +152,7 @@ func (q ReviewQueue) Read(ctx context.Context, group string) (all []event.QueueE
 	return all, nil
 }
 
-// Release moves entries to the work queue in order, or holds those that are due after now. It deduplicates them for ten minutes, so
+// Release moves entries to the work queue in order, or schedules those that are due after now. It deduplicates them for ten minutes, so
 // it may be repeated.
 func (q ReviewQueue) Release(ctx context.Context, entries []event.QueueEntry, now time.Time) error {
 	gaps, err := q.store.Gaps(ctx)

@@ -72,7 +72,7 @@ func Salvage(ctx context.Context, cfg Config) (journal.Salvaged, error) {
 	if err != nil {
 		return journal.Salvaged{}, err
 	}
-	return journal.SalvageWith(ctx, n.logConfig(), actors.KeepForReview)
+	return journal.Salvage(ctx, n.logConfig(), actors.KeepForReview)
 }
 
 // hasMasterKey returns an error if the node has no master key. Such a node would generate a new key, which

@@ -92,9 +92,9 @@ const LogFolder = "log"
 func (n *Node) openJournal(ctx context.Context) (err error) {
 	cfg := n.logConfig()
 	var old []string // the members that have kept the log in format 1; they may have joined while Open was waiting
-	cfg.Members = func() (supported, _, _ []string) {
+	cfg.Members = func() (supported, _ []string) {
 		supported, old = n.membersByRelease()
-		return supported, old, nil
+		return supported, old
 	}
 	if n.Journal, err = journal.Open(ctx, cfg); err != nil {
 		return fmt.Errorf("log: %w", err)
@@ -112,7 +112,7 @@ func (n *Node) openJournal(ctx context.Context) (err error) {
 	if n.gossip == nil {
 		return nil
 	}
-	n.gossip.SetHolding() // nodes that start empty wait for the nodes that have log data
+	n.gossip.SetHasData() // nodes that start empty wait for the nodes that have log data
 	n.leaveFailedCores()
 	return n.peers.UseLog(n.Journal.Bus)
 }

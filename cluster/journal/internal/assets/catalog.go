@@ -34,9 +34,9 @@ type Config struct {
 	Logger       zerolog.Logger
 
 	// These decide about the format; see journal.Config.
-	LeaseTTL      time.Duration
-	HasOlderNodes func() bool
-	Members       func() (ready, unready, left []string)
+	LeaseTTL    time.Duration
+	FirstFormat bool
+	Members     func() (ready, unready []string)
 }
 
 // Catalog has the open assets of a log. It changes only while the log is being opened, restored or salvaged.

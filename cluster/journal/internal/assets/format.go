@@ -19,7 +19,7 @@ func (ca *Catalog) Upgraded() bool { return ca.isUpgraded.Load() }
 
 // newFormat returns the format of a log that this node creates.
 func (ca *Catalog) newFormat() int {
-	if ca.HasOlderNodes != nil && ca.HasOlderNodes() {
+	if ca.FirstFormat {
 		return layout.FirstFormat
 	}
 	return layout.Format
@@ -67,7 +67,7 @@ func (ca *Catalog) switchFormat(ctx context.Context) error {
 	if err != nil {
 		return logerr.WithRemedy(ca.Path, err)
 	}
-	ready, unready, _ := ca.Members()
+	ready, unready := ca.Members()
 	if len(unready) > 0 {
 		return nil
 	}

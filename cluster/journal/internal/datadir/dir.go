@@ -160,8 +160,8 @@ func lockDirectory(path string) (*os.File, error) {
 	if err != nil {
 		return nil, &Error{path, err, "check that this user can write there"}
 	}
-	held, err := tryLock(f)
-	if err == nil && !held {
+	taken, err := tryLock(f)
+	if err == nil && !taken {
 		var note []byte
 		if note, err = readNote(f); err == nil {
 			err = writeLockFile(f, note)
@@ -171,7 +171,7 @@ func lockDirectory(path string) (*os.File, error) {
 		}
 	}
 	defer func() { _ = f.Close() }()
-	if !held {
+	if !taken {
 		return nil, &Error{path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system"}
 	}
 	return nil, &Error{path, fmt.Errorf("%w (pid %s)", ErrLocked, holderPID(f)), "stop that process, or use another directory"}

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// tryLock locks the file for as long as it is open. held is true if another process has the lock.
-func tryLock(f *os.File) (held bool, err error) {
+// tryLock locks the file for as long as it is open. taken is true if another process has the lock.
+func tryLock(f *os.File) (taken bool, err error) {
 	err = unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 	if errors.Is(err, unix.EWOULDBLOCK) {
 		return true, nil

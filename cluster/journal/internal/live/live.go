@@ -36,7 +36,7 @@ type Entry struct {
 type Hub interface {
 	// Listen calls fn for each event that matches a filter from evsubject.LiveFilter, until stop is called.
 	Listen(filter string, fn func(Entry)) (stop func(), err error)
-	// Recent returns the newest sequence of each channel that has events above after; see journal.Journal.Recent.
+	// Recent returns the newest sequence of each channel that has events above after; see eventlog.EventStore.Recent.
 	Recent(channels []string, after uint64) (newest map[string]uint64, upTo uint64, ok bool)
 	// Forget makes sure that no later Entry.Prev names one of the erased events, because a client would see that as a
 	// gap. erased must be sorted.
