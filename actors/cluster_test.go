@@ -100,6 +100,9 @@ func (c *nodes) stop(name string) (goOn func()) {
 func TestASharedLogNeedsPeers(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
+	c.server.Stop()
+	c.server.Options.MaxPayload = 4 << 20 // a shared log requires it
+	c.server.Start()
 	n := c.join("n1")
 	shared, err := journal.Open(t.Context(), journal.Config{
 		URL: c.server.URL(), Node: "n2", Shards: sharedShards, Replicas: 1, External: journal.External{Shared: true},

@@ -196,27 +196,28 @@ func TestWorkIsSyncedAfterItsEvent(t *testing.T) {
 				return err
 			}
 			for _, c := range []struct {
-				name, stream string
-				write        func(a, b *event.Delivery) error
+				name    string
+				streams []string // that are synced after the event
+				write   func(a, b *event.Delivery) error
 			}{
-				{"singly", "DL", func(a, b *event.Delivery) error { return j.Work.Enqueue(ctx, a, b) }},
-				{"in a batch", "DL", func(a, b *event.Delivery) error { return inOrder(a, b) }},
-				{"after a refused batch", "DL", func(a, b *event.Delivery) error { return inOrder(a, a, b) }},
-				{"appended to a queue", "DL", func(a, b *event.Delivery) error {
+				{"singly", []string{"DL"}, func(a, b *event.Delivery) error { return j.Work.Enqueue(ctx, a, b) }},
+				{"in a batch", []string{"DL"}, func(a, b *event.Delivery) error { return inOrder(a, b) }},
+				{"after a refused batch", []string{"DL", "DL"}, func(a, b *event.Delivery) error { return inOrder(a, a, b) }},
+				{"appended to a queue", []string{"DL"}, func(a, b *event.Delivery) error {
 					_, err := j.Work.Queue(a.Integration).Append(ctx, "id", []*event.Delivery{a, b})
 					return err
 				}},
-				{"held", "DL", func(_, b *event.Delivery) error {
+				{"held", []string{"DL"}, func(_, b *event.Delivery) error {
 					b.NotBefore = time.Now().Add(time.Hour)
 					return j.Work.Enqueue(ctx, b)
 				}},
-				{"dead letter", "DEAD", func(_, b *event.Delivery) error { return j.AddDeadLetter(ctx, &event.DeadLetter{Delivery: *b}) }},
+				{"dead letter", []string{"DEAD"}, func(_, b *event.Delivery) error { return j.AddDeadLetter(ctx, &event.DeadLetter{Delivery: *b}) }},
 			} {
 				seq := mustAppend(t, j, newEvent("a:b")).Seq
 				a, b := newDelivery(seq, "crm"), newDelivery(seq, "chat")
 				must(t, c.write(a, b))
-				disk.expect(t, c.stream, b.ID)
-				if got, want := disk.takeSyncs(), []string{"EV", c.stream}; !slices.Equal(got, want) {
+				disk.expect(t, c.streams[0], b.ID)
+				if got, want := disk.takeSyncs(), append([]string{"EV"}, c.streams...); !slices.Equal(got, want) {
 					t.Errorf("%s: synced %q, want %q", c.name, got, want)
 				}
 			}
