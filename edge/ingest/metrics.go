@@ -1,13 +1,13 @@
 package ingest
 
 import (
-	"cmp"
 	"errors"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 type metrics struct {
@@ -30,8 +30,7 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 		}),
 	}
 	m.accepted, m.repeated = m.events.WithLabelValues("appended"), m.events.WithLabelValues("duplicate")
-	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
-	return m, errors.Join(reg.Register(m.events), reg.Register(m.latency))
+	return m, metric.Register(reg, m.events, m.latency)
 }
 
 func (m metrics) refused(rej *Reject) {

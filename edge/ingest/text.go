@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -40,25 +41,13 @@ func (s *scanner) str(key bool) ([]byte, *Reject) {
 // checkString checks the encoding and the length of the string that was read last, without its quotes.
 func (s *scanner) checkString(raw []byte, key bool) *Reject {
 	if !utf8.Valid(raw) {
-		at := firstInvalid(raw)
+		at := input.FirstInvalid(raw)
 		return reject(problem.UTF8Invalid, "the byte %#02x is not valid UTF-8 (at byte %d)", raw[at], s.offset()-1-len(raw)+at)
 	}
 	if n := len(raw); n > s.limits.StringBytes || key && n > s.limits.KeyBytes {
 		return s.tooLong(raw, key)
 	}
 	return nil
-}
-
-// firstInvalid returns the position of the first byte that is not valid UTF-8, or len(text).
-func firstInvalid(text []byte) (at int) {
-	for at < len(text) {
-		r, size := utf8.DecodeRune(text[at:])
-		if r == utf8.RuneError && size == 1 {
-			break
-		}
-		at += size
-	}
-	return at
 }
 
 func (s *scanner) tooLong(raw []byte, key bool) *Reject {

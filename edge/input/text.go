@@ -17,7 +17,7 @@ func Text(raw []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if at := firstInvalid(text); at >= 0 {
+	if at := FirstInvalid(text); at >= 0 {
 		return nil, notUTF8(text, at, around(text, at)+" is", "save")
 	}
 	at := bytes.IndexByte(text, 0) // UTF-16 without its mark is valid UTF-8
@@ -33,7 +33,7 @@ func Text(raw []byte) ([]byte, error) {
 // Body is like [Text], for request bodies. It accepts only UTF-8, and its errors do not quote the body.
 func Body(raw []byte) ([]byte, error) {
 	raw = bytes.TrimPrefix(raw, mark)
-	if at := firstInvalid(raw); at >= 0 {
+	if at := FirstInvalid(raw); at >= 0 {
 		return nil, notUTF8(raw, at, "this is", "send")
 	}
 	return raw, nil
@@ -43,8 +43,8 @@ func notUTF8(raw []byte, at int, what, do string) *Error {
 	return newError(lineAt(raw, at), "", "%s not UTF-8, but probably a legacy encoding such as Windows-1252; %s it again as UTF-8", what, do)
 }
 
-// firstInvalid returns the offset of the first byte that is not valid UTF-8, or -1.
-func firstInvalid(raw []byte) int {
+// FirstInvalid returns the offset of the first byte that is not valid UTF-8, or -1.
+func FirstInvalid(raw []byte) int {
 	if utf8.Valid(raw) {
 		return -1
 	}

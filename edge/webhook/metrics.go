@@ -1,10 +1,9 @@
 package webhook
 
 import (
-	"cmp"
-	"errors"
-
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 type metrics struct {
@@ -24,6 +23,5 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 			Buckets: prometheus.ExponentialBuckets(0.0002, 2.5, 12),
 		}),
 	}
-	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
-	return m, errors.Join(reg.Register(m.verdicts), reg.Register(m.latency))
+	return m, metric.Register(reg, m.verdicts, m.latency)
 }

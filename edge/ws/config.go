@@ -201,9 +201,6 @@ func (c Config) WithDefaults() Config {
 	c.MaxRecover = cmp.Or(c.MaxRecover, 1000)
 	c.MaxPresent = cmp.Or(c.MaxPresent, 2000)
 	c.MaxRecoverBytes = cmp.Or(c.MaxRecoverBytes, 1<<20)
-	if c.Registerer == nil {
-		c.Registerer = prometheus.NewRegistry()
-	}
 	if c.Now == nil {
 		c.Now = c.Clock.Now
 	}

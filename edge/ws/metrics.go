@@ -1,10 +1,11 @@
 package ws
 
 import (
-	"fmt"
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 // metrics holds the package's Prometheus metrics, whose names begin with wedsync_ws_.
@@ -50,15 +51,10 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		messages:      counter("messages_total", "WebSocket messages written. Each contains one or more frames."),
 		bytes:         counter("bytes_total", "Payload bytes written."),
 	}
-	for _, c := range []prometheus.Collector{
+	return m, metric.Register(r,
 		m.connections, m.subscriptions, m.feeds, m.refused, m.closed, m.commands, m.recoveries,
 		m.published, m.gaps, m.partial, m.frames, m.messages, m.bytes,
-	} {
-		if err := r.Register(c); err != nil {
-			return nil, fmt.Errorf("ws: register metrics: %w", err)
-		}
-	}
-	return m, nil
+	)
 }
 
 func (m *metrics) wrote(frames, bytes int) {

@@ -140,7 +140,7 @@ func (h *hub) readWeddings(ctx context.Context, id string, meanings ...meaning) 
 	if !slices.ContainsFunc(meanings, func(m meaning) bool { return !m.fits(first, id) }) {
 		return found, nil
 	}
-	second, err := h.readWedding(ctx, coupleName(id).String())
+	second, err := h.readWedding(ctx, facts.CoupleName(id).String())
 	if second != nil {
 		found = append(found, second)
 	}

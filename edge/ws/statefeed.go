@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // A wedding that has subscribers is read again every few sweeps. That reveals changes whose notification was lost, and those
@@ -172,7 +173,7 @@ func (f *stateFeed) work() {
 
 // isAbsorbing reports whether the feed's ID leads to a wedding that has yet to absorb that alias's facts.
 func (f *stateFeed) isAbsorbing(w *wedding.Wedding) bool {
-	return !w.Named(f.id) && !w.Named(coupleName(f.id).String())
+	return !w.Named(f.id) && !w.Named(facts.CoupleName(f.id).String())
 }
 
 // startRead reports whether a read is needed. If not, work must return.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // stateEpoch is the epoch of every wedding's channel, because their positions do not refer to the log.
@@ -41,12 +42,6 @@ const (
 	meansOnly                   // the one wedding that the ID can mean, or none if there are two; no offset has it
 )
 
-func coupleName(id string) event.WeddingName { return event.WeddingName{Kind: event.CoupleID, ID: id} }
-
-func weddingName(id string) event.WeddingName {
-	return event.WeddingName{Kind: event.WeddingID, ID: id}
-}
-
 func isBare(id string) bool { return event.ParseWeddingName(id).Kind == event.BareID }
 
 // meaningOf returns what an ID is to a wedding that it leads to.
@@ -54,9 +49,9 @@ func meaningOf(w *wedding.Wedding, id string) meaning {
 	switch {
 	case !isBare(id):
 		return meansAny
-	case w.Knows(weddingName(id)):
+	case w.Knows(facts.WeddingName(id)):
 		return meansWedding
-	case w.Knows(coupleName(id)):
+	case w.Knows(facts.CoupleName(id)):
 		return meansCouple
 	case slices.Contains(w.Keys(), id):
 		return meansFirst
@@ -75,7 +70,7 @@ func meaningFor(v *viewer, has stateOffset, id string) meaning {
 		return has.meaning()
 	case v == nil:
 		return meansOnly
-	case v.Owner.Name() == coupleName(id):
+	case v.Owner.Name() == facts.CoupleName(id):
 		return meansCouple
 	}
 	return meansAny
@@ -101,9 +96,9 @@ func (m meaning) fits(w *wedding.Wedding, id string) bool {
 	case meansFirst:
 		return slices.Contains(w.Keys(), id)
 	case meansCouple:
-		return w.Knows(coupleName(id)) || w.Named(coupleName(id).String())
+		return w.Knows(facts.CoupleName(id)) || w.Named(facts.CoupleName(id).String())
 	case meansWedding:
-		return w.Named(weddingName(id).String())
+		return w.Named(facts.WeddingName(id).String())
 	}
 	return true
 }
