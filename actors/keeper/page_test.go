@@ -15,7 +15,7 @@ func TestPageIsBesideThePageForConfirming(t *testing.T) {
 		"https://plan.example/confirm/": "",
 		"":                              "",
 	} {
-		s := keeper.Service{Common: &deps.Common{Registry: new(registry.Registry)}}
+		s := keeper.Service{Common: &deps.Common{Registry: &registry.Registry{Settings: new(registry.SettingsStore)}}}
 		s.URLs().SetLinkPrefix(prefix)
 		if got := s.URLs().Page("2027/14 b"); got != want {
 			t.Errorf("with the prefix %q: got %q, want %q", prefix, got, want)
