@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // oldWedding builds a wedding as release 1.2 stores it.
@@ -30,10 +31,10 @@ type oldWedding struct {
 	lastSeq uint64
 }
 
-func newOldWedding(t *testing.T) *oldWedding {
+func newOldWedding(t *testing.T, change ...func(*journal.Config)) *oldWedding {
 	t.Helper()
 	o := &oldWedding{t: t, now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), saved: &wedding.Wedding{V: event.Version, ID: "k7"}}
-	o.Service = keepertest.ServiceWithOneWedding(t, &o.now, "")
+	o.Service = keepertest.ServiceWithOneWedding(t, &o.now, "", change...)
 	_, err := o.Registry.PutMapping(t.Context(), event.Mapping{ID: "own", Pattern: "supplier:dashboard:{supplierId}", Targets: []event.Target{{Category: event.EmailService}}})
 	o.must(err)
 	o.Suppressions = suppression.NewList(o.Common)

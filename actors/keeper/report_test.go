@@ -6,12 +6,17 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/nats-io/nats.go/jetstream"
+
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/journaltest"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/loadtest/natstest"
 )
 
 func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
@@ -56,19 +61,22 @@ func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 
 func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
-	o, ctx := newOldWedding(t), t.Context()
+	server, ctx := natstest.Serve(t), t.Context()
+	o := newOldWedding(t, func(c *journal.Config) { c.Dir, c.URL = "", server.URL() })
+	oldNode, err := jetstream.New(server.Connect(t))
+	o.must(err)
 	for i := range 60 {
 		o.saved.Merge(o.now, o.publish(rand.Text(), fmt.Sprint("s", i))...)
 	}
 	data, err := keeper.Encode(o.saved)
 	o.must(err)
 	o.must(o.Journal.Weddings().Delete(ctx, "c1"))
-	revision, err := o.Journal.Weddings().SaveBeginning(ctx, "k7", data, 0, 0)
+	saved, err := oldNode.PublishMsg(ctx, journaltest.Base("k7", data, 0))
 	o.must(err)
 	o.saved.Remarked = 7
 	data, err = keeper.Encode(o.saved)
 	o.must(err)
-	_, err = o.Journal.Weddings().SaveBeginning(ctx, "k7", data, len("}"), revision)
+	_, err = oldNode.PublishMsg(ctx, journaltest.Overlay("k7", data, len("}"), saved.Sequence|journaltest.Layered))
 	o.must(err)
 	oldestMessage := func() uint64 {
 		status, err := o.Journal.Status(ctx)

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddinglog"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
+	"github.com/wedsync/wedsync/cluster/journal/journaltest"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
@@ -54,6 +55,20 @@ func (j *Journal) RecordBody(ctx context.Context, id string) ([]byte, error) {
 func weddingKey(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return base64.RawURLEncoding.EncodeToString(sum[:16])
+}
+
+// SaveLayered saves a wedding as release 1.5 does: as an overlay if its last kept bytes are unchanged, and as a base if kept is 0.
+func (j *Journal) SaveLayered(ctx context.Context, id string, data []byte, kept int, revision uint64) (uint64, error) {
+	m := journaltest.Base(id, data, revision)
+	if kept > 0 {
+		m = journaltest.Overlay(id, data, kept, revision)
+	}
+	log := &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk}
+	seq, _, err := log.Write(ctx, layout.Weddings, m)
+	if err == nil {
+		err = log.Sync(ctx, layout.Weddings, seq)
+	}
+	return seq | journaltest.Layered, j.jet.Fail("saving a layered wedding", err)
 }
 
 // NewestOverlay returns the body of the last overlay of any wedding, or nil.

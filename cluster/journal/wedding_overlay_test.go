@@ -25,10 +25,10 @@ func incompressible(seed byte, size int) string {
 // saveWithOverlay creates a record, and then replaces its beginning with each of the given texts.
 func saveWithOverlay(t *testing.T, j *journal.Journal, id, end string, beginnings ...string) uint64 {
 	t.Helper()
-	revision, err := j.Weddings().SaveBeginning(t.Context(), id, []byte("created"+end), 0, 0)
+	revision, err := j.SaveLayered(t.Context(), id, []byte("created"+end), 0, 0)
 	must(t, err)
 	for _, beginning := range beginnings {
-		revision, err = j.Weddings().SaveBeginning(t.Context(), id, []byte(beginning+end), len(end), revision)
+		revision, err = j.SaveLayered(t.Context(), id, []byte(beginning+end), len(end), revision)
 		must(t, err)
 	}
 	return revision
@@ -71,7 +71,7 @@ func TestBasesAndPlainRecordsReplaceEachOther(t *testing.T) {
 		data := strconv.Itoa(i) + facts
 		save := func() (uint64, error) {
 			if asBase {
-				return j.Weddings().SaveBeginning(ctx, "w1", []byte(data), 0, revision)
+				return j.SaveLayered(ctx, "w1", []byte(data), 0, revision)
 			}
 			return j.Weddings().SaveCompressed(ctx, "w1", []byte(data), revision)
 		}
@@ -91,24 +91,24 @@ func TestBasesAndPlainRecordsReplaceEachOther(t *testing.T) {
 func TestErasureCoversOverlaysAlsoAfterACrash(t *testing.T) {
 	t.Parallel()
 	ctx, facts := t.Context(), incompressible(1, 30_000)
-	rewrite := func(data string) func(*journal.WeddingStore, uint64) error {
-		return func(s *journal.WeddingStore, revision uint64) error {
-			_, err := s.SaveCompressed(ctx, "w1", []byte(data), revision)
-			return errors.Join(err, s.Scrub(ctx))
+	rewrite := func(data string) func(*journal.Journal, uint64) error {
+		return func(j *journal.Journal, revision uint64) error {
+			_, err := j.Weddings().SaveCompressed(ctx, "w1", []byte(data), revision)
+			return errors.Join(err, j.Weddings().Scrub(ctx))
 		}
 	}
-	rewriteAsBase := func(s *journal.WeddingStore, revision uint64) error {
-		_, err := s.SaveBeginning(ctx, "w1", []byte("nobody"+facts), 0, revision)
-		return errors.Join(err, s.Scrub(ctx))
+	rewriteAsBase := func(j *journal.Journal, revision uint64) error {
+		_, err := j.SaveLayered(ctx, "w1", []byte("nobody"+facts), 0, revision)
+		return errors.Join(err, j.Weddings().Scrub(ctx))
 	}
 	for name, c := range map[string]struct {
-		erase func(s *journal.WeddingStore, revision uint64) error
+		erase func(j *journal.Journal, revision uint64) error
 		left  map[string]string
 	}{
 		"a person":           {rewrite("nobody" + facts), map[string]string{"w1": "nobody" + facts}},
 		"a person in a base": {rewriteAsBase, map[string]string{"w1": "nobody" + facts}},
 		"most of a wedding":  {rewrite("small"), map[string]string{"w1": "small"}},
-		"a wedding":          {func(s *journal.WeddingStore, _ uint64) error { return s.Erase(ctx, "w1") }, map[string]string{}},
+		"a wedding":          {func(j *journal.Journal, _ uint64) error { return j.Weddings().Erase(ctx, "w1") }, map[string]string{}},
 	} {
 		j := open(t)
 		saveWedding(t, j, "neighbor", "keeps the file in use", 0)
@@ -118,7 +118,7 @@ func TestErasureCoversOverlaysAlsoAfterACrash(t *testing.T) {
 		if !strings.Contains(overlayOf(t, j), "Rosa has it") {
 			t.Fatal("another erasure has removed an overlay that is in use")
 		}
-		must(t, c.erase(j.Weddings(), revision))
+		must(t, c.erase(j, revision))
 		dir := copyStore(t, j)
 		for _, log := range []*journal.Journal{j, open(t, func(c *journal.Config) { c.Dir = dir })} {
 			expectWeddings(t, log, c.left)
@@ -174,7 +174,7 @@ func raceSaves(t *testing.T, nodes ...*journal.Journal) {
 					data, kept = fmt.Appendf(v.Data, "<%d>", i), 0
 				}
 				if err == nil {
-					_, err = j.Weddings().SaveBeginning(t.Context(), "w1", data, kept, v.Revision)
+					_, err = j.SaveLayered(t.Context(), "w1", data, kept, v.Revision)
 				}
 				if err == nil {
 					i++

@@ -24,11 +24,12 @@ func wantFound(t *testing.T, search *weddingstore.Search, want ...string) {
 
 func TestASearchFiltersEachMessageOnce(t *testing.T) {
 	t.Parallel()
-	ctx, s, facts := t.Context(), open(t, patient).Weddings(), strings.Repeat("facts", 5000)
+	j := open(t, patient)
+	ctx, s, facts := t.Context(), j.Weddings(), strings.Repeat("facts", 5000)
 	revisions := map[string]uint64{}
 	save := func(id, beginning string, kept int) {
 		var err error
-		revisions[id], err = s.SaveBeginning(ctx, id, []byte(beginning+facts), kept, revisions[id])
+		revisions[id], err = j.SaveLayered(ctx, id, []byte(beginning+facts), kept, revisions[id])
 		must(t, err)
 	}
 	save("base", "Rosa", 0)

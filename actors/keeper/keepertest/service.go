@@ -22,10 +22,14 @@ import (
 )
 
 // ServiceWithOneWedding returns a service on a real log that has a wedding on 12 June 2027.
-func ServiceWithOneWedding(t *testing.T, now *time.Time, agency string) *keeper.Service {
+func ServiceWithOneWedding(t *testing.T, now *time.Time, agency string, change ...func(*journal.Config)) *keeper.Service {
 	t.Helper()
 	ctx := t.Context()
-	log, err := journal.Open(ctx, journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()})
+	cfg := journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()}
+	for _, c := range change {
+		c(&cfg)
+	}
+	log, err := journal.Open(ctx, cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -112,11 +112,7 @@ func (in *installation) seed(weddings int) {
 	in.b.Logf("a wedding has %d bytes of JSON", len(data))
 	in.whileStopped(weddings, func(log *journal.Journal, n int) error {
 		team, store := teams[teamMark(n)], log.Weddings()
-		record := cloneOf(team.record, n)
-		revision, err := store.SaveBeginning(ctx, seededID(n), record, 0, 0)
-		if err == nil { // release 1.5 leaves an overlay after a delivery
-			_, err = store.SaveBeginning(ctx, seededID(n), record, team.factBytes, revision)
-		}
+		_, err := store.SaveCompressed(ctx, seededID(n), cloneOf(team.record, n), 0)
 		return errors.Join(err, store.SaveEntry(ctx, seededID(n), cloneOf(team.entry, n)))
 	})
 }
@@ -184,7 +180,6 @@ func cloneContacts(ctx context.Context, log *journal.Journal, config []stream.Va
 // teamModel is the model with the suppliers of one team.
 type teamModel struct {
 	record, entry []byte
-	factBytes     int // at the end of the record
 }
 
 // modelOfTeam derives the hashes that depend on the suppliers again, so that the node finds nothing to do for a clone.
@@ -196,9 +191,7 @@ func (in *installation) modelOfTeam(model []byte, n int) teamModel {
 	w.Staffing().Refresh(time.Now())
 	w.Ways = dir.Ways(w.Entry())
 	entry, err1 := event.Encode(w.Entry())
-	facts, err2 := event.Encode(map[string]any{"facts": w.Facts, "history": w.History, "sheets": w.Sheets})
-	w.Facts, w.History, w.Sheets = nil, nil, nil
-	rest, err3 := event.Encode(&w)
-	in.must(errors.Join(err1, err2, err3))
-	return teamModel{record: slices.Concat(rest[:len(rest)-1], []byte(","), facts[1:]), entry: entry, factBytes: len(facts)}
+	record, err2 := event.Encode(&w)
+	in.must(errors.Join(err1, err2))
+	return teamModel{record: record, entry: entry}
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/klauspost/compress/s2"
 
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -18,13 +17,11 @@ import (
 //
 // Each save writes one of the two messages. The record's revision is the higher of their sequences.
 //
-// Release 1.5 writes both, and release 1.6 writes bases. A node now writes neither, but a program that calls SaveBeginning does.
+// Release 1.5 writes both, and release 1.6 writes bases. Later releases only read and replace them.
 
 const (
 	// baseMark begins the body of a base. The revision that the base has replaced and a compressed record follow.
 	baseMark = "\xfe\x7f"
-	// overlayAbove is the size up to which an overlay would not repay its extra read.
-	overlayAbove = 16 << 10
 	// layered is set in the revision of a record with a base. All who try to replace one revision then name the same
 	// subjects in their condition, which JetStream needs to detect concurrent writes.
 	layered uint64 = 1 << 62
@@ -41,44 +38,6 @@ type overlayHeader struct {
 
 // bothSubjects returns the filter for a record and its overlay.
 func bothSubjects(key string) string { return "*." + key }
-
-// SaveBeginning saves a record whose last kept bytes are the same as at its last complete save. It writes only the
-// bytes before them, if the record is large enough and that save was a call of SaveBeginning with kept 0. It returns the new
-// revision, and can fail like Save.
-//
-// The replaced beginning stays in the log until the next complete save, so never use SaveBeginning to erase anything.
-func (s *Store) SaveBeginning(ctx context.Context, id string, data []byte, kept int, revision uint64) (uint64, error) {
-	if err := checkSizes(id, data); err != nil {
-		return 0, s.fail("saving", id, err)
-	}
-	if kept == 0 && len(data) > overlayAbove && s.cfg.Upgraded() {
-		return s.saveBase(ctx, id, data, revision)
-	}
-	if kept == 0 || revision&layered == 0 {
-		return s.SaveCompressed(ctx, id, data, revision)
-	}
-	beginning, end := data[:len(data)-kept], data[len(data)-kept:]
-	header := overlayHeader{Replaces: revision &^ layered, Kept: uint64(len(end)), Checksum: xxhash.Sum64(end)}
-	body, _ := binary.Append(nil, binary.BigEndian, header) // it has a fixed size
-	seq, err := s.write(ctx, OverlayPrefix, weddingKey(id), append(body, s2.Encode(nil, beginning)...), revision)
-	switch {
-	case err == nil:
-		return seq | layered, nil
-	case errors.Is(stream.KindOf(err), stream.ErrFull): // a complete record can reuse the room of its base
-		return s.SaveCompressed(ctx, id, data, revision)
-	}
-	return 0, s.fail("saving", id, err)
-}
-
-// saveBase saves a complete record that may get an overlay.
-func (s *Store) saveBase(ctx context.Context, id string, data []byte, revision uint64) (uint64, error) {
-	body := binary.BigEndian.AppendUint64([]byte(baseMark), revision&^layered)
-	seq, err := s.saveBody(ctx, id, append(body, compressRecord(id, data)...), revision)
-	if err != nil {
-		return 0, err
-	}
-	return seq | layered, nil
-}
 
 // record is a wedding's stored value.
 type record struct {

@@ -19,8 +19,8 @@ type Search struct {
 	passed map[string]bool
 }
 
-// Search returns a Search. filter gets each record's last complete save and, with an empty id, the last beginning that
-// SaveBeginning has stored. A record passes if either does, even if that part is outdated.
+// Search returns a Search. filter gets each record's last complete save and, with an empty id, the beginning
+// in its overlay. A record passes if either does, even if that part is outdated.
 func (s *Store) Search(filter func(id string, data []byte) bool) *Search {
 	return &Search{store: s, filter: filter, passed: map[string]bool{}}
 }
