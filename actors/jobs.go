@@ -25,7 +25,6 @@ func (s *System) startJobs() {
 	start("preflight", s.preflight.Run)
 	start("reminders", s.reminders.Run)
 	start("review-queue", s.resend.ReleaseReviewed)
-	start("contact-adoption", s.contactUpkeep.Adopt)
 	start("contact-repair", s.contactUpkeep.Repair)
 	if s.egress.Enabled() {
 		start("egress", s.egress.Run)

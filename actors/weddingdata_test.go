@@ -125,7 +125,10 @@ func TestWeddingsAreBuiltFromEventsOfAnEarlierRelease(t *testing.T) {
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
-	n.Weddings().AwaitReplay(ctx)
+	testkit.Eventually(t, "the replay", func() (error, bool) {
+		done, err := n.journal.Weddings().Upgraded(ctx)
+		return err, done
+	})
 	if _, err := n.Weddings().Get(ctx, "c9"); err != nil {
 		t.Fatalf("the last event is missing after the replay: %v", err)
 	}

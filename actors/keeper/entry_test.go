@@ -137,60 +137,6 @@ func TestOnlyWrongEntriesAreRepaired(t *testing.T) {
 	}
 }
 
-func TestAnEarlierCancellationIsListedBeforeTheFirstSweep(t *testing.T) {
-	t.Parallel()
-	o := newOldWedding(t)
-	o.must(o.Command(t.Context(), "k7", o.statement("supplier:dashboard:6", `{"coupleId":"k7","ceremonyTime":"2027-01-20"}`)))
-	unmarked, err := event.Encode(o.entry("k7"))
-	o.must(err)
-	o.must(o.Command(t.Context(), "k7", &keeper.Apply{Statement: o.Statement(&event.Event{
-		ID: "off", Seq: o.lastSeq + 1, Channel: "supplier:dashboard:6", Type: "booking.cancelled", Payload: []byte(`{"coupleId":"k7"}`),
-		Source: "api", Author: map[string]string{"supplierId": "6"}, OccurredAt: o.now, AcceptedAt: o.now,
-	})}))
-	o.must(o.Journal.Weddings().SaveEntry(t.Context(), "k7", unmarked)) // as release 1.6 has left it
-	if o.entry("k7").Attention {
-		t.Fatal("the entry is marked already")
-	}
-
-	o.maintainAsLeader()
-	if e := o.entry("k7"); !e.Attention {
-		t.Errorf("the entry is %+v", e)
-	}
-}
-
-func TestUpcomingWeddingsAreReadOnlyAtTheFirstStart(t *testing.T) {
-	t.Parallel()
-	o := newOldWedding(t)
-	o.must(o.Command(t.Context(), "k7", o.statement("supplier:dashboard:6", `{"coupleId":"k7","ceremonyTime":"2027-01-20"}`)))
-	o.maintainAsLeader()
-	unmarked, err := event.Encode(o.entry("k7"))
-	o.must(err)
-	o.must(o.Command(t.Context(), "k7", &keeper.Apply{Statement: o.Statement(&event.Event{
-		ID: "off", Seq: o.lastSeq + 1, Channel: "supplier:dashboard:6", Type: "booking.cancelled", Payload: []byte(`{"coupleId":"k7"}`),
-		Source: "api", Author: map[string]string{"supplierId": "6"}, OccurredAt: o.now, AcceptedAt: o.now,
-	})}))
-	o.must(o.Journal.Weddings().SaveEntry(t.Context(), "k7", unmarked)) // reading the wedding would repair this entry
-	o.maintainAsLeader()
-	if o.entry("k7").Attention {
-		t.Error("the second start has read the wedding again")
-	}
-}
-
-// maintainAsLeader starts the maintenance on the node that leads, and runs one round and the repairs that follow from it.
-func (o *oldWedding) maintainAsLeader() {
-	ctx, stop := context.WithCancel(o.t.Context())
-	defer stop()
-	o.Backlog = prometheus.NewGauge(prometheus.GaugeOpts{Name: "backlog"})
-	rounds := 0
-	o.Leads = func() bool {
-		if rounds++; rounds > 1 {
-			stop()
-		}
-		return true
-	}
-	o.Maintain(ctx)
-}
-
 // maintainAsFollower runs one round of maintenance on a node that does not lead.
 func (o *oldWedding) maintainAsFollower() {
 	ctx, stop := context.WithCancel(o.t.Context())

@@ -33,7 +33,7 @@ func (s *Service) orphaned(r *tracking.Recipient) bool {
 }
 
 // sweep deletes expired weddings, contacts and delete markers, and the remains of deleted integrations and interrupted writes. It also
-// repairs index entries, and converts the comments and lists of release 1.2 in the weddings that have not changed since.
+// repairs index entries, and converts the lists of release 1.2 in the weddings that have not changed since.
 func (s *Service) sweep(ctx context.Context) error {
 	if err := s.Index.Await(ctx); err != nil {
 		return err
@@ -84,7 +84,7 @@ func (s *Service) sweepWedding(ctx context.Context, id string, data []byte) (exp
 	case s.expired(w):
 		result, err := s.Do(ctx, id, &Delete{IfExpired: true})
 		return result.Err() == nil, err
-	case slices.ContainsFunc(w.Recipients, s.orphaned), s.outdated(ctx, w), !s.Index.Agrees(id, w, data):
+	case slices.ContainsFunc(w.Recipients, s.orphaned), s.hasOldList(ctx, w), !s.Index.Agrees(id, w, data):
 		_, err = s.Do(ctx, id, &Prune{})
 	}
 	return false, err

@@ -207,8 +207,7 @@ func (k *Keeper) load(ctx context.Context) error {
 	if k.doubtful || k.epoch == 0 || w.Epoch != k.epoch {
 		w.Recipients.Doubt()
 	}
-	oldEntry := k.Index.LacksSize(k.id) || k.Index.LacksAttention(k.id, w) // the entry of an earlier release must be replaced
-	if !k.doubtful && !w.HasOldComments() && !oldEntry {
+	if !k.doubtful && !k.Index.LacksAttention(k.id, w) { // otherwise the next save replaces the entry
 		k.entry, err = index.EncodeEntry(w, stored.Data)
 	}
 	return err

@@ -1,12 +1,8 @@
 package keeper
 
 import (
-	"context"
-
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/backoff"
 )
 
 // earlierAuthor returns the author of an event that an earlier release has accepted from an unknown API key. If an
@@ -22,18 +18,4 @@ func (at attributor) earlierAuthor(ev *event.Event) facts.Owner {
 		return owners[0]
 	}
 	return facts.Owner{event.AuthorChannel: ev.Channel}
-}
-
-// outdated reports whether an earlier release has stored a wedding in a form that saving it again corrects.
-func (s *Service) outdated(ctx context.Context, w *wedding.Wedding) bool {
-	return w.AdoptComments() || s.hasOldList(ctx, w)
-}
-
-// AwaitReplay returns once the weddings have the retained events of earlier releases, or ctx is done.
-func (s *Service) AwaitReplay(ctx context.Context) {
-	for {
-		if done, _ := s.Journal.Weddings().Upgraded(ctx); done || !backoff.Sleep(ctx, pollEvery) { // the next poll retries
-			return
-		}
-	}
 }

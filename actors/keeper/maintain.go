@@ -2,10 +2,10 @@ package keeper
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
@@ -22,32 +22,22 @@ const (
 	firstSweep = 10 * time.Minute // after the node starts
 	sweepEvery = 6 * time.Hour
 
-	// separateEvery is how often the index is searched for unchecked stored weddings. They can appear until the last node is upgraded.
-	separateEvery = time.Minute
 	// lostKeptFor is how long lost events stay in the backlog, and thereby raise an incident.
 	lostKeptFor = 24 * time.Hour
 )
 
-// Maintain separates merged weddings, applies the backlog and removes expired weddings whenever this node leads, until ctx is done. It is safe
+// Maintain applies the backlog and removes expired weddings whenever this node leads, until ctx is done. It is safe
 // for two nodes to do so while the lead changes. Every node also repairs the index entries that it suspects.
 func (s *Service) Maintain(ctx context.Context) {
 	loop := s.Clock.NewLoop(s.LoopName(MaintenanceLoop))
 	defer loop.End()
 	sweepAt := s.Now().Add(firstSweep)
-	var separateAt time.Time
 	var retry retryState
-	upcomingChecked := s.wasUpcomingChecked(ctx)
 	for loop.Poll(ctx, pollEvery) {
 		s.checkSuspects(ctx)
 		if !s.Leads() {
 			s.Backlog.Set(0)
 			continue
-		}
-		if began := time.Now(); !began.Before(separateAt) {
-			if err := errors.Join(s.separate(ctx), s.checkUpcomingOnce(ctx, &upcomingChecked)); err != nil && ctx.Err() == nil {
-				s.Log.Warn().Err(err).Msg("cannot check the weddings of an earlier release; retrying later")
-			}
-			separateAt = time.Now().Add(max(separateEvery, restFactor*time.Since(began)))
 		}
 		s.applyBacklog(ctx, &retry)
 		if s.Now().Before(sweepAt) {
@@ -70,7 +60,21 @@ type retryState struct {
 	lostAt   time.Time // when this node last found lost events
 }
 
+// PauseCatchUp waits until this node is not applying the backlog, and keeps it from doing so until resume is called.
+func (s *Service) PauseCatchUp(ctx context.Context) (resume func(), err error) {
+	for !s.catchingUp.TryLock() {
+		if !backoff.Sleep(ctx, pollEvery/10) {
+			return nil, ctx.Err()
+		}
+	}
+	return s.catchingUp.Unlock, nil
+}
+
 func (s *Service) applyBacklog(ctx context.Context, r *retryState) {
+	if !s.catchingUp.TryLock() {
+		return
+	}
+	defer s.catchingUp.Unlock()
 	backlog, err := s.noteLost(ctx, r)
 	if err != nil {
 		return // routing reports an unavailable log

@@ -65,9 +65,10 @@ type Service struct {
 
 	parsed      parsedEvents
 	fallbacks   fallbacks
-	edits       sync.Map // by key, a channel that is closed when the edit ends; see BeginEdit
-	linking     sync.Map // by integration, a channel that is closed when its link is stored; see lockLinks
-	suspects    sync.Map // the keys of weddings; see suspectEntry
+	edits       sync.Map   // by key, a channel that is closed when the edit ends; see BeginEdit
+	linking     sync.Map   // by integration, a channel that is closed when its link is stored; see lockLinks
+	suspects    sync.Map   // the keys of weddings; see suspectEntry
+	catchingUp  sync.Mutex // see PauseCatchUp
 	linkPrefix  atomic.Pointer[string]
 	gaps        atomic.Pointer[wedding.Gaps]
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings
@@ -193,7 +194,7 @@ func (s *Service) decodeStored(id string, data []byte, gaps wedding.Gaps) (*wedd
 		return nil, &UndecodableError{id, err}
 	}
 	w.StoredAs(id)
-	w.AdoptComments()
+	w.Book().AdoptComments()
 	w.AdoptNotifying()
 	w.Recover(gaps)
 	w.SetPolicy(s.Policy())

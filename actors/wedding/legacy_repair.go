@@ -14,16 +14,11 @@ import (
 )
 
 // Unchecked reports whether a release without kinds of IDs may have merged other weddings into this one.
-func (e *Entry) Unchecked() bool { return e.identity().unchecked() }
-
-// Unchecked reports whether a release without kinds of IDs may have merged other weddings into this one.
-func (w *Wedding) Unchecked() bool { return w.identity().unchecked() }
-
-func (x identity) unchecked() bool {
-	if x.Checked || len(x.aliases) == 0 {
+func (w *Wedding) Unchecked() bool {
+	if w.Checked || len(w.Aliases) == 0 {
 		return false
 	}
-	return len(x.aliases) > 1 || isNumber(x.id) || isNumber(x.aliases[0])
+	return len(w.Aliases) > 1 || isNumber(w.ID) || isNumber(w.Aliases[0])
 }
 
 func isNumber(id string) bool { return event.ParseWeddingName(id).IsNumber() }

@@ -156,7 +156,7 @@ func (mg merger) addDigests() {
 // addIDs makes another wedding's ID an alias.
 func (mg merger) addIDs() {
 	keys := append(mg.into.Keys(), mg.other.Key())
-	mg.into.Checked = mg.into.Checked || len(mg.into.Aliases) == 0
+	mg.into.Checked = !mg.into.Unchecked() // the new alias is no reason for a check
 	mg.into.Aliases = append(mg.into.Aliases, mg.other.ID)
 	if mg.other.ID == mg.other.WeddingID && event.ParseWeddingName(mg.into.ID).Kind == event.CoupleID {
 		mg.into.Aliases[len(mg.into.Aliases)-1] = mg.into.ID

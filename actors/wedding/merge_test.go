@@ -251,6 +251,17 @@ func FuzzStatementRead(f *testing.F) {
 	})
 }
 
+// The migration checks each wedding once, so nothing may make one unchecked afterwards.
+func TestANewAliasNeedsNoCheck(t *testing.T) {
+	t.Parallel()
+	for alias, want := range map[string]bool{"c-ana": false, "7": true} {
+		w := &wedding.Wedding{ID: "w-ana", Aliases: []string{alias}} // as release 1.2 has stored it
+		if w.Absorb(wedding.New("w-duplicate"), merged); w.Unchecked() != want {
+			t.Errorf("with the old alias %s, the wedding is unchecked: %t, want %t", alias, w.Unchecked(), want)
+		}
+	}
+}
+
 func TestAbsorbKeepsWhatIsOwed(t *testing.T) {
 	t.Parallel()
 	own, other := newStage(t, week), newStage(t, week)

@@ -7,20 +7,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestContactsOfEarlierReleasesAreAdopted(t *testing.T) {
 	t.Parallel()
 	d := startDirectory(t)
-	config, err := d.journal.KV(t.Context(), "config")
-	must(t, err)
-	testkit.Eventually(t, "the node's own adoption", func() (error, bool) {
-		_, err := config.Get(t.Context(), "contacts-adopted")
-		return err, err == nil
-	})
-	must(t, config.Delete(t.Context(), "contacts-adopted"))
-
 	put := func(id, owner, name, account, settings string) {
 		vendor := map[string]string{"mail": "email", "sms": "sms", "": "studiocloud"}[account]
 		_, err := d.registry.Put(t.Context(), event.Integration{ID: id, Name: name, Vendor: vendor, Account: account, Owner: supplier(owner), Settings: json.RawMessage(settings)})
@@ -66,7 +57,7 @@ func TestContactsOfEarlierReleasesAreAdopted(t *testing.T) {
 	adopt := func(want int) {
 		t.Helper()
 		before := d.routing()
-		if got, err := people.Adopt(t.Context(), config); got != want || err != nil || d.routing() != before {
+		if got, err := people.Adopt(t.Context()); got != want || err != nil || d.routing() != before {
 			t.Errorf("adopted %d, %v; want %d and no other change", got, err, want)
 		}
 		for _, m := range d.registry.Mappings() {
@@ -83,13 +74,6 @@ func TestContactsOfEarlierReleasesAreAdopted(t *testing.T) {
 		t.Errorf("%+v\n%+v", florist, photographer)
 	}
 	adopt(0)
-
-	// During a rolling upgrade, an older node still stores addresses. An admin's are no longer mistaken for them.
-	put("int_e", "7", "", "mail", `{"to":"late@musik.example"}`)
-	route("map_e", "7", "int_e", byOwner)
-	put("int_f", "8", "", "mail", `{"to":"posted@musik.example"}`)
-	route("map_admins6", "8", "int_f", plain)
-	adopt(1)
 
 	// What a supplier has verified stays when the product names another address.
 	d.join(t, "c1", "1", `{"email":"ufficio@fiori.example"}`)

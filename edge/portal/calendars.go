@@ -10,8 +10,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -21,7 +19,6 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -29,19 +26,14 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// CalendarConfig configures [OpenCalendars]. Bucket is required.
+// CalendarConfig configures [OpenCalendars]. Bucket and Weddings are required.
 type CalendarConfig struct {
-	Bucket CalendarBucket // the event log's "config" bucket
-	Codes  CalendarBucket // the bucket in Config.Codes; if nil, an erasure does not search it
-	// Weddings is what the calendars list. If it is nil, [New] sets it to the weddings of the API's engine.
-	Weddings *weddings.Client
-	// AwaitReplay returns once the retained events are in the weddings, or ctx is done. Until then, the entries that
-	// earlier releases stored appear only in their own calendars. It may be nil.
-	AwaitReplay func(ctx context.Context)
-	Owners      Owners // if nil, an erasure finds only the channels that contain the subject's ID
-	Logger      zerolog.Logger
-	Jobs        *job.Supervisor  // optional; supervises the import
-	Now         func() time.Time // default time.Now
+	Bucket   CalendarBucket   // the event log's "config" bucket
+	Codes    CalendarBucket   // the bucket in Config.Codes; if nil, an erasure does not search it
+	Weddings *weddings.Client // what the calendars list
+	Owners   Owners           // if nil, an erasure finds only the channels that contain the subject's ID
+	Logger   zerolog.Logger
+	Now      func() time.Time // default time.Now
 }
 
 // CalendarBucket stores calendars. [buckets.Bucket] implements it.
@@ -68,12 +60,7 @@ var (
 // weddings. It is safe for concurrent use.
 type Calendars struct {
 	cfg       CalendarConfig
-	weddings  atomic.Pointer[weddings.Client]
-	replayed  atomic.Bool         // AwaitReplay has returned
 	importing *semaphore.Weighted // held during an import, so that it does not undo an erasure
-	life      context.Context     // of the import, which can start after OpenCalendars has returned
-	cancel    context.CancelFunc
-	running   sync.WaitGroup
 }
 
 const calendarPrefix = "portal-calendar."
@@ -93,9 +80,8 @@ type calendar struct {
 	// or when the owner joins or leaves it.
 	Served map[string]int `json:"served,omitempty"`
 
-	Old    map[string]oldEntry `json:"weddings"`         // by wedding ID
-	Traced bool                `json:"traced,omitempty"` // only earlier releases use it
-	// Imported is set once Old is in the weddings. Earlier releases drop it when they change the calendar.
+	Old map[string]oldEntry `json:"weddings"` // by wedding ID
+	// Imported is set once Old is in the weddings.
 	Imported bool `json:"imported,omitempty"`
 }
 
@@ -115,26 +101,15 @@ func (c *calendar) chargeTo(tenant string) bool {
 	return true
 }
 
-// OpenCalendars starts a goroutine that imports the weddings that earlier releases stored in the calendars. It ends
-// when it has finished, or when [Calendars.Close] is called.
+// OpenCalendars returns the calendars in a bucket.
 func OpenCalendars(cfg CalendarConfig) (*Calendars, error) {
-	if cfg.Bucket == nil {
-		return nil, errors.New("portal: CalendarConfig.Bucket is required")
+	if cfg.Bucket == nil || cfg.Weddings == nil {
+		return nil, errors.New("portal: CalendarConfig.Bucket and Weddings are required")
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	c := &Calendars{cfg: cfg, importing: semaphore.NewWeighted(1)}
-	c.life, c.cancel = context.WithCancel(context.Background())
-	c.replayed.Store(cfg.AwaitReplay == nil)
-	c.use(cfg.Weddings)
-	return c, nil
-}
-
-// Close stops the import and waits for it. It may be called more than once.
-func (c *Calendars) Close() {
-	c.cancel()
-	c.running.Wait()
+	return &Calendars{cfg: cfg, importing: semaphore.NewWeighted(1)}, nil
 }
 
 // ownerID returns the ID under which an owner's data is stored. It appears in the feed URL and is not secret.
@@ -160,7 +135,7 @@ func (c *Calendars) forOwner(ctx context.Context, i *access.Invitation, name, la
 		return changed || added || followed, err
 	})
 	if err == nil && one.needsImport() {
-		err = c.importNow(ctx, ownerID(i.Owner))
+		err = c.importPrivately(ctx, ownerID(i.Owner))
 	}
 	return one, err
 }
@@ -187,7 +162,7 @@ func (c *Calendars) open(ctx context.Context, id, secret string) (*calendar, err
 		return nil, journal.ErrNotFound
 	}
 	if one.needsImport() {
-		if err := c.importNow(ctx, id); err != nil {
+		if err := c.importPrivately(ctx, id); err != nil {
 			return nil, err
 		}
 	}

@@ -26,8 +26,4 @@
 // HTML, and every action is a form, so they work without JavaScript. The script adds conveniences such as local times.
 // The pages that need a session are in English and German. TestThePortalKeepsOwnersApart checks that no route reveals
 // another owner's data.
-//
-// # Goroutines
-//
-// [OpenCalendars] starts one goroutine, which imports the weddings that earlier releases stored in the calendars.
 package portal

@@ -160,10 +160,10 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 		held, wanted := n.engine.Ready()
 		return [2]int{held, wanted}, wanted > 0 && held == wanted
 	})
-	// They get their weddings from portal.New, as in a program that was written before CalendarConfig.Weddings.
-	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], Codes: buckets["answers"], Owners: n.registry, Logger: zerolog.Nop(), Now: today})
+	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
+		Bucket: buckets["config"], Codes: buckets["answers"], Weddings: n.engine.Weddings(), Owners: n.registry, Logger: zerolog.Nop(), Now: today,
+	})
 	must(t, err)
-	t.Cleanup(n.calendars.Close)
 	n.types, err = eventtypes.Open(t.Context(), buckets["config"], nil, zerolog.Nop())
 	must(t, err)
 	t.Cleanup(n.types.Close)

@@ -10,16 +10,13 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Earlier releases stored each wedding's facts in the calendars. These entries are imported into the weddings once.
-// They remain in the calendar until they expire, because nodes of those releases serve their feeds from them.
+// Releases up to 1.1 stored each wedding's facts in the calendars. The migration imports these entries into the weddings.
+// They remain in the calendar until they expire, because its feed takes UIDs, sequence numbers and cancellations from them.
 
 // oldEntry is a wedding as earlier releases store it in a calendar.
 type oldEntry struct {
@@ -30,44 +27,11 @@ type oldEntry struct {
 	Channels []string  `json:"channels,omitempty"`   // the channels that its events came from
 }
 
-// importRetry is the delay after a failed import.
-const importRetry = 10 * time.Second
-
-// use gives the calendars their weddings, unless they have some, and starts the import.
-func (c *Calendars) use(weddings *weddings.Client) {
-	if weddings == nil || !c.weddings.CompareAndSwap(nil, weddings) {
-		return
-	}
-	c.running.Go(func() { c.cfg.Jobs.Loop(c.life, "calendar-import", c.runImport) })
-}
-
-// runImport imports every calendar. It retries until it succeeds or ctx is done.
-func (c *Calendars) runImport(ctx context.Context) {
-	if c.cfg.AwaitReplay != nil { // otherwise a stranger's entry would be the first trace of a wedding that has events
-		c.cfg.AwaitReplay(ctx)
-		c.replayed.Store(ctx.Err() == nil)
-	}
-	for {
-		err := c.importAll(ctx)
-		if err == nil || ctx.Err() != nil {
-			return
-		}
-		c.cfg.Logger.Warn().Err(err).Msg("could not import the weddings of every stored calendar; retrying")
-		if !backoff.Sleep(ctx, importRetry) {
-			return
-		}
-	}
-}
-
-// ReadAll imports the entries that nodes of earlier releases have stored since the last import.
-//
-// Deprecated: Calendars read the weddings, and import such entries at start-up and when they are requested.
-func (c *Calendars) ReadAll(ctx context.Context) error { return c.importAll(ctx) }
-
-// importAll imports every calendar, starting with the couples' calendars.
-func (c *Calendars) importAll(ctx context.Context) error {
+// Import adds the old entries of every calendar to the weddings, starting with the couples' calendars, and deletes the
+// entries that have expired. It reports whether any remain. The weddings must already have the retained events.
+func (c *Calendars) Import(ctx context.Context) (remain bool, err error) {
 	var couples, suppliers []string
-	err := each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, data []byte) error {
+	err = each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, data []byte) error {
 		var one calendar
 		switch err := json.Unmarshal(data, &one); {
 		case err != nil:
@@ -78,70 +42,66 @@ func (c *Calendars) importAll(ctx context.Context) error {
 		default:
 			suppliers = append(suppliers, id)
 		}
+		remain = remain || len(one.Old) > 0
 		return nil
 	})
 	for _, id := range slices.Concat(couples, suppliers) {
 		err = errors.Join(err, c.importCalendar(ctx, id))
 	}
-	return err
+	return remain, err
 }
 
 func (c *calendar) needsImport() bool { return !c.Imported && len(c.Old) > 0 }
 
-// importNow imports a calendar that is about to be shown. A full log does not prevent that.
-func (c *Calendars) importNow(ctx context.Context, id string) error {
-	if err := c.importCalendar(ctx, id); !errors.Is(err, errUnmarked) {
-		return err
-	}
-	return nil
-}
-
-// errUnmarked means that a calendar was imported, but that there was no room to mark it.
-var errUnmarked = errors.New("the calendar is not marked as imported")
-
 // importCalendar imports a calendar's entries and then marks the calendar. After a crash in between, the repeated
 // import changes nothing.
 func (c *Calendars) importCalendar(ctx context.Context, id string) error {
-	weddings := c.weddings.Load()
-	if weddings == nil {
-		return errNoWeddings
-	}
+	return c.changeOld(ctx, id, func(one *calendar) (bool, error) {
+		if pruned := one.prune(c.cfg.Now()); !one.needsImport() {
+			return pruned, nil
+		}
+		one.Imported = true
+		return true, c.addEntries(ctx, one, c.cfg.Weddings.Import)
+	})
+}
+
+// importPrivately keeps a calendar complete until the migration has imported it. Only its owner sees the entries.
+func (c *Calendars) importPrivately(ctx context.Context, id string) error {
+	return c.changeOld(ctx, id, func(one *calendar) (bool, error) {
+		one.prune(c.cfg.Now())
+		return false, c.addEntries(ctx, one, c.cfg.Weddings.ImportPrivate)
+	})
+}
+
+// changeOld is like change, but lets one edit run at a time, so that an import does not undo an erasure.
+func (c *Calendars) changeOld(ctx context.Context, id string, edit func(*calendar) (bool, error)) error {
 	if err := c.importing.Acquire(ctx, 1); err != nil {
 		return err
 	}
 	defer c.importing.Release(1)
-	add, final := weddings.ImportPrivate, c.replayed.Load()
-	if final {
-		add = weddings.Import
-	}
-	one, err := c.change(ctx, id, func(one *calendar) (bool, error) {
-		if pruned := one.prune(c.cfg.Now()); !one.needsImport() {
-			return pruned, nil
-		}
-		if _, err := c.followGrant(ctx, one); err != nil {
-			return false, err
-		}
-		group, ctx := job.WithContext(ctx)
-		group.SetLimit(weddingsAtOnce)
-		for id, e := range one.Old {
-			if e.details == (details{}) { // it only records that IDs belong together
-				continue
-			}
-			group.Go(func() error {
-				return add(ctx, id, &wedding.CalendarEntry{
-					Owner: one.Owner, Couple: e.Couple, Start: e.Start, End: e.End, AllDay: e.AllDay, Place: e.Venue,
-					Cancelled: e.Cancelled, Changed: e.Changed, Channels: e.Channels,
-				})
-			})
-		}
-		err := group.Wait()
-		one.Imported = final && err == nil
-		return one.Imported, err
-	})
-	if one != nil && one.Imported && errors.Is(err, journal.ErrFull) {
-		return errors.Join(errUnmarked, err)
-	}
+	_, err := c.change(ctx, id, edit)
 	return err
+}
+
+// addEntries calls add for each old entry that the calendar's owner may still see.
+func (c *Calendars) addEntries(ctx context.Context, one *calendar, add func(context.Context, string, *wedding.CalendarEntry) error) error {
+	if _, err := c.followGrant(ctx, one); err != nil {
+		return err
+	}
+	group, ctx := job.WithContext(ctx)
+	group.SetLimit(weddingsAtOnce)
+	for id, e := range one.Old {
+		if e.details == (details{}) { // it only records that IDs belong together
+			continue
+		}
+		group.Go(func() error {
+			return add(ctx, id, &wedding.CalendarEntry{
+				Owner: one.Owner, Couple: e.Couple, Start: e.Start, End: e.End, AllDay: e.AllDay, Place: e.Venue,
+				Cancelled: e.Cancelled, Changed: e.Changed, Channels: e.Channels,
+			})
+		})
+	}
+	return group.Wait()
 }
 
 // prune drops the old entries that have expired or have an oversized ID, and reports whether there were any.
@@ -207,11 +167,10 @@ func (s *search) weddingsIn(one *calendar) map[string]oldEntry {
 
 // idsOfWedding returns all IDs of the wedding with the given ID, if it is known.
 func (c *Calendars) idsOfWedding(ctx context.Context, id string) ([]string, error) {
-	weddings := c.weddings.Load()
-	if weddings == nil || id == "" {
+	if id == "" {
 		return nil, nil
 	}
-	w, err := weddings.Get(ctx, id)
+	w, err := c.cfg.Weddings.Get(ctx, id)
 	switch {
 	case errors.Is(err, facts.ErrNotFound):
 		return nil, nil
@@ -224,10 +183,8 @@ func (c *Calendars) idsOfWedding(ctx context.Context, id string) ([]string, erro
 // eraseEntries removes old entries from a calendar, and erases the records that were imported from them.
 func (c *Calendars) eraseEntries(ctx context.Context, one *calendar, entries map[string]oldEntry) error {
 	for id := range entries {
-		if weddings := c.weddings.Load(); weddings != nil {
-			if err := weddings.EraseImported(ctx, id, one.Owner); err != nil {
-				return err
-			}
+		if err := c.cfg.Weddings.EraseImported(ctx, id, one.Owner); err != nil {
+			return err
 		}
 		delete(one.Old, id)
 		delete(one.Served, hashOf(id))

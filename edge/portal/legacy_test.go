@@ -1,24 +1,20 @@
 package portal_test
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
 	ics "github.com/arran4/golang-ical"
-	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
-	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -54,27 +50,19 @@ func oldEntry(id, couple, more string) string {
 	return fmt.Sprintf(`%q:{"couple":%q,"start":"2027-05-01T12:00:00Z","changed":"2026-12-01T00:00:00Z","sequence":3%s}`, id, couple, more)
 }
 
-// restart opens the calendars again, as a node does when it starts, and waits for the import.
-func (n *node) restart(t *testing.T) {
+// migrate imports the calendars, as the migration does, and reports whether they still have old entries.
+func (n *node) migrate(t *testing.T) bool {
 	t.Helper()
-	c, err := portal.OpenCalendars(portal.CalendarConfig{Bucket: n.config(t), Weddings: n.engine.Weddings(), Logger: zerolog.Nop(), Now: today})
+	remain, err := n.calendars.Import(t.Context())
 	must(t, err)
-	defer c.Close()
-	n.awaitImport(t)
-}
-
-func (n *node) awaitImport(t *testing.T) {
-	t.Helper()
-	testkit.Eventually(t, "every calendar to be imported", func() (string, bool) {
-		all, err := n.config(t).List(t.Context(), "portal-calendar.*")
-		must(t, err)
-		for _, one := range all {
-			if data := string(one.Data); strings.Contains(data, `"weddings":{"`) && !strings.Contains(data, `"imported":true`) {
-				return one.Key, false
-			}
+	all, err := n.config(t).List(t.Context(), "portal-calendar.*")
+	must(t, err)
+	for _, one := range all {
+		if data := string(one.Data); strings.Contains(data, `"weddings":{"`) && !strings.Contains(data, `"imported":true`) {
+			t.Errorf("%s is not marked as imported", one.Key)
 		}
-		return "", true
-	})
+	}
+	return remain
 }
 
 func (n *node) record(t *testing.T, id string) *wedding.Wedding {
@@ -92,7 +80,7 @@ func TestUpgradeImportsCouplesCalendar(t *testing.T) {
 	planted := oldEntry("k2", "Planted", `,"weddingIds":["k1"]`)
 	expired := `"k3":{"couple":"Past","start":"2025-05-01T12:00:00Z","changed":"2025-01-01T00:00:00Z"}`
 	id, feed := n.oldCalendar(t, "coupleId", "k1", own, planted, expired)
-	n.restart(t)
+	n.migrate(t)
 	v := n.record(t, "k1").View(nil)
 	if got := fmt.Sprint(v.Couple, v.Start, v.End, v.Place, len(v.Conflicts)); got != "Retained2027-05-01T12:00:00Z2027-05-01T20:00:00ZBarn0" {
 		t.Errorf("the wedding is %+v", v)
@@ -111,10 +99,23 @@ func TestUpgradeImportsCouplesCalendar(t *testing.T) {
 	if data := string(stored.Data); !strings.Contains(data, `"Stored"`) || !strings.Contains(data, `:12}`) || strings.Contains(data, "Past") {
 		t.Errorf("a node of the previous release reads %s", data)
 	}
-	n.oldCalendar(t, "coupleId", "k1", own, planted) // as after a crash, or after such a node has rewritten it
-	n.restart(t)
+	n.oldCalendar(t, "coupleId", "k1", own, planted) // as after a crash
+	n.migrate(t)
 	if got := n.record(t, "k1").Version; got != v.Version {
 		t.Errorf("a repeated import raised the version from %d to %d", v.Version, got)
+	}
+}
+
+func TestImportReportsWhetherEntriesHaveYetToExpire(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.oldCalendar(t, "supplierId", "60", `"k3":{"couple":"Past","start":"2025-05-01T12:00:00Z","changed":"2025-01-01T00:00:00Z"}`)
+	if n.migrate(t) {
+		t.Error("an expired entry remains")
+	}
+	n.oldCalendar(t, "supplierId", "60", oldEntry("k1", "Ana", ""))
+	if first, again := n.migrate(t), n.migrate(t); !first || !again {
+		t.Errorf("an upcoming entry remains after the first import: %t, and after the second: %t", first, again)
 	}
 }
 
@@ -126,7 +127,7 @@ func TestUpgradeKeepsSuppliersEntriesPrivate(t *testing.T) {
 	_, feed := n.oldCalendar(t, "supplierId", "61",
 		oldEntry("k1", "Planted", `,"venue":"Nowhere"`), oldEntry("k2", "Only trace", `,"venue":"Barn"`), oldEntry("k3", "Hers", `,"venue":"Nowhere"`), oldEntry("a<b", "Odd", ""))
 	n.oldCalendar(t, "coupleId", "k3", oldEntry("k3", "Theirs", ""))
-	n.restart(t)
+	n.migrate(t)
 	for id, want := range map[string]string{"k1": "Stated", "k2": "Only traceBarn", "k3": "Theirs"} {
 		if w := n.record(t, id); w.View(nil).Couple+w.Facts.Location() != want || w.Admits(owner) {
 			t.Errorf("%s is %+v", id, w.View(nil))
@@ -149,34 +150,20 @@ func TestUpgradeCompletesWeddingFromParticipantsCalendar(t *testing.T) {
 	n := start(t)
 	n.state(t, nil, "supplier:dashboard:68", "timeline.updated", `{"coupleId":"k1","venue":"Retained"}`)
 	n.oldCalendar(t, "supplierId", "68", oldEntry("k1", "Cleo", `,"venue":"Barn"`))
-	n.restart(t)
+	n.migrate(t)
 	if v := n.record(t, "k1").View(nil); v.Couple != "Cleo" || v.Place != "Retained" {
 		t.Errorf("the wedding is %+v", v)
 	}
 }
 
-func TestUpgradeWaitsForRetainedEvents(t *testing.T) {
+func TestEntriesStayInTheirCalendarUntilTheImport(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	_, feed := n.oldCalendar(t, "supplierId", "69", oldEntry("k1", "Planted", `,"venue":"Nowhere"`), oldEntry("k2", "Only trace", ""))
-	replay, finish := context.WithCancel(t.Context())
-	c, err := portal.OpenCalendars(portal.CalendarConfig{
-		Bucket: n.config(t), Weddings: n.engine.Weddings(), Logger: zerolog.Nop(), Now: today, AwaitReplay: func(context.Context) { <-replay.Done() },
-	})
-	must(t, err)
-	defer c.Close()
-	defer finish()
-	mux := http.NewServeMux()
-	p, err := portal.New(portal.Config{API: n.api, Sessions: n.sessions, Calendars: c, Codes: n.config(t)})
-	must(t, err)
-	p.Mount(mux)
-	early := httptest.NewRecorder()
-	mux.ServeHTTP(early, httptest.NewRequestWithContext(t.Context(), http.MethodGet, feed, nil))
-	response{status: early.Code, body: early.Body.String()}.shows(t, "Planted", "Only trace")
+	n.browser(t).lists(feed, "Only trace", "Planted")
 
 	n.state(t, nil, "couple:updates:k1", "timeline.updated", `{"coupleName":"Replayed"}`)
-	finish()
-	n.awaitImport(t)
+	n.migrate(t)
 	if place, couple := n.record(t, "k1").Facts.Location(), n.record(t, "k2").View(nil).Couple; place != "" || couple != "Only trace" {
 		t.Errorf("the replayed wedding is at %q, and the other one is called %q", place, couple)
 	}
@@ -187,7 +174,8 @@ func TestUpgradeKeepsCancellationInItsCalendar(t *testing.T) {
 	n := start(t)
 	_, feed := n.oldCalendar(t, "supplierId", "62", oldEntry("k1", "Ana", `,"cancelled":true`))
 	app := n.browser(t)
-	app.lists(feed, "Cancelled: Ana") // the request imports it
+	app.lists(feed, "Cancelled: Ana")
+	n.migrate(t)
 	if v := n.record(t, "k1").View(nil); v.Status != facts.Planned || len(v.Problems) != 1 {
 		t.Errorf("the wedding is %+v", v)
 	}
@@ -217,6 +205,7 @@ func TestNewestLinkNarrowsImportedCalendar(t *testing.T) {
 		oldEntry("w2", "Withdrawn", `,"channels":["couple:updates:k2"]`), oldEntry("k4", "First release", ""))
 	app := n.browser(t)
 	app.lists(feed, "First release", "Own", "Withdrawn")
+	n.migrate(t)
 	n.link(t, `{"owner":{"supplierId":"64"}}`)
 	app.lists(feed, "Own")
 }
@@ -228,7 +217,7 @@ func TestErasureFindsImportedEntriesByEveryID(t *testing.T) {
 			t.Parallel()
 			n := start(t)
 			_, feed := n.oldCalendar(t, "supplierId", "65", oldEntry("w2", "Erased", more), oldEntry("k22", "Others", ""))
-			n.restart(t)
+			n.migrate(t)
 			var export struct {
 				Data struct{ Calendars json.RawMessage }
 			}
@@ -280,7 +269,7 @@ func TestCalendarListsLatestThousand(t *testing.T) {
 	}
 	_, feed := n.oldCalendar(t, "supplierId", "67", entries...)
 	began := time.Now()
-	n.restart(t)
+	n.migrate(t)
 	imported := time.Now()
 	if got := n.browser(t).followed(feed); len(got) != 1000 || got["Earliest"] != nil {
 		t.Errorf("the feed has %d weddings", len(got))

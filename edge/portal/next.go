@@ -128,14 +128,14 @@ func (p *Portal) answer(v *visit) (http.Handler, error) {
 	given, refused := readReply(v.Request, "portal")
 	for i, person := range personsOf(record, v.invited.Principal()) {
 		if refused == nil && (i == 0 || !given.asks) {
-			refused = given.save(v.Context(), p.cfg.Calendars.weddings.Load(), record.ID, person)
+			refused = given.save(v.Context(), p.cfg.Calendars.cfg.Weddings, record.ID, person)
 		}
 	}
 	if refused == nil {
 		return seeOther(home + "#" + hashOf(listed[0].ids[0])), nil
 	}
 	if errors.Is(refused, facts.ErrChanged) {
-		if listed[0].record, err = p.cfg.Calendars.weddings.Load().Get(v.Context(), record.ID); err != nil {
+		if listed[0].record, err = p.cfg.Calendars.cfg.Weddings.Get(v.Context(), record.ID); err != nil {
 			return nil, err
 		}
 	}

@@ -51,7 +51,6 @@ func New(cfg Config) (*Portal, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	cfg.Calendars.use(cfg.API.EngineWeddings())
 	p := &Portal{cfg: cfg, assets: loadAssets(), frames: "'none'", same: http.NewCrossOriginProtection()}
 	p.pages = p.guestPages()
 	p.badLinks = window.New[netip.Addr](time.Minute)

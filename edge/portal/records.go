@@ -23,11 +23,7 @@ type recordLink struct{ wedding, title, id string }
 
 // recordLinks returns the guest's upcoming weddings, or none if the system has no records to link.
 func (v *visit) recordLinks(s *system) (links recordLinks, err error) {
-	stored := v.portal.cfg.Calendars.weddings.Load()
-	if stored == nil {
-		return links, nil
-	}
-	m, _ := stored.Directory().Describe(tracking.Address{Integration: s.ID})
+	m, _ := v.portal.cfg.Calendars.cfg.Weddings.Directory().Describe(tracking.Address{Integration: s.ID})
 	if m.Link == nil {
 		return links, nil
 	}

@@ -3,7 +3,6 @@ package portal
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -18,8 +17,6 @@ const (
 	maxListedWeddings = 1000 // per calendar; the latest are listed
 	weddingsAtOnce    = 16   // concurrent imports
 )
-
-var errNoWeddings = errors.New("portal: calendars need CalendarConfig.Weddings, or an API whose Engine is an *actors.System")
 
 // details holds what a calendar shows about a wedding.
 type details struct {
@@ -50,19 +47,15 @@ type reader func(*weddings.Client, context.Context, []*wedding.Entry, func(int, 
 // weddingsOf returns the weddings that a calendar's owner may see, earliest first. If wanted is not nil, it selects
 // them.
 func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, read reader, wanted func(*wedding.Entry) bool) ([]listing, error) {
-	weddings := c.weddings.Load()
-	if weddings == nil {
-		return nil, errNoWeddings
-	}
 	granted := matcher(one.patterns())
-	entries, err := c.candidates(ctx, weddings, one.principal(), granted)
+	entries, err := c.candidates(ctx, one.principal(), granted)
 	if err != nil {
 		return nil, err
 	}
 	if wanted != nil {
 		entries = slices.DeleteFunc(entries, func(e *wedding.Entry) bool { return !wanted(e) })
 	}
-	records, err := readRecords(ctx, weddings, read, entries)
+	records, err := readRecords(ctx, c.cfg.Weddings, read, entries)
 	if err != nil {
 		return nil, err
 	}
@@ -89,8 +82,8 @@ func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, read reader, 
 
 // candidates returns the index entries of the latest weddings that an owner may be able to see. The owner's private
 // records come last. Unlike Query.Owner, it includes the weddings that admit the owner.
-func (c *Calendars) candidates(ctx context.Context, weddings *weddings.Client, owner facts.Owner, granted func(string) bool) ([]*wedding.Entry, error) {
-	all, err := weddings.Find(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool {
+func (c *Calendars) candidates(ctx context.Context, owner facts.Owner, granted func(string) bool) ([]*wedding.Entry, error) {
+	all, err := c.cfg.Weddings.Find(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool {
 		admitted := len(owner) > 0 && e.Admits(owner)
 		return admitted || e.Private == "" && slices.ContainsFunc(e.Channels, granted)
 	}})

@@ -10,11 +10,3 @@ func (x *Index) LacksAttention(key string, w *wedding.Wedding) bool {
 	e := x.At(key)
 	return e != nil && !e.Attention && w.MayNeedPlanner()
 }
-
-// LacksSize reports whether an agency pays for the wedding with a key, but its entry states no size.
-func (x *Index) LacksSize(key string) bool {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	at, ok := x.at[key]
-	return ok && x.entries[at].bytes == 0 && payerOf(x.entries[at].Entry) != ""
-}

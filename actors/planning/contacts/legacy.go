@@ -11,26 +11,15 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
-	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
 
-// adoptedKey exists in the config bucket once Adopt has completed.
-const adoptedKey = "contacts-adopted"
-
 // Adopt creates the contacts for what the portal and "Correct address" of earlier releases have stored. It changes no
-// integration or mapping. Every node calls it when it starts, so the last node of a rolling upgrade finds what the
-// earlier release stored meanwhile. It returns the number of owners whose contacts it has changed.
-func (s *Service) Adopt(ctx context.Context, config *buckets.Bucket) (adopted int, err error) {
-	_, err = config.Get(ctx, adoptedKey)
-	first := errors.Is(err, journal.ErrNotFound)
-	if err != nil && !first {
-		return 0, err
-	}
+// integration or mapping, and returns the number of owners whose contacts it has changed. Once it has succeeded, do not
+// call it again: it could mistake an admin's new mapping for the portal's.
+func (s *Service) Adopt(ctx context.Context) (adopted int, err error) {
 	mappings := map[string][]event.Mapping{} // by their only target
-	for _, m := range s.registry.Contacts.UnlinkedMappings() {
-		if strings.HasPrefix(m.ID, mappingIDs) {
+	for _, m := range s.registry.Mappings() {
+		if len(m.Targets) == 1 && strings.HasPrefix(m.ID, mappingIDs) && s.OfMapping(&m) == "" {
 			mappings[m.Targets[0].Integration] = append(mappings[m.Targets[0].Integration], m)
 		}
 	}
@@ -41,9 +30,6 @@ func (s *Service) Adopt(ctx context.Context, config *buckets.Bucket) (adopted in
 		if !ok || !generated(&e.Integration) {
 			continue
 		}
-		if !first && !isAddress(&e.Integration) {
-			continue
-		}
 		if latest == nil {
 			if latest, err = s.latestWeddings(ctx); err != nil {
 				return 0, err
@@ -52,7 +38,7 @@ func (s *Service) Adopt(ctx context.Context, config *buckets.Bucket) (adopted in
 		owner, was := e.Integration.Owner, s.registry.Contacts.Get(registry.ContactID(e.Integration.Owner))
 		failed = errors.Join(failed, s.update(ctx, Editor{}, owner, func(tx *transaction) error {
 			for i := range tx.known { // all at once, so that they keep their order
-				tx.adopt(&tx.known[i], mappings[tx.known[i].ID], first)
+				tx.adopt(&tx.known[i], mappings[tx.known[i].ID], true)
 			}
 			if id := latest[event.TenantOf(owner)]; id != "" && tx.before == nil {
 				if w, err := s.weddings.Get(ctx, id); err == nil && w.Participants.ParticipantOf(owner) != nil { // the name is optional
@@ -65,11 +51,8 @@ func (s *Service) Adopt(ctx context.Context, config *buckets.Bucket) (adopted in
 			adopted++
 		}
 		if ctx.Err() != nil {
-			break
+			return adopted, ctx.Err()
 		}
-	}
-	if failed == nil && first {
-		_, failed = config.Put(ctx, adoptedKey, []byte(`{"v":1}`))
 	}
 	return adopted, failed
 }
@@ -98,9 +81,9 @@ func generated(in *event.Integration) bool {
 //
 // This is the only place that infers an origin, because earlier releases recorded none. Derived IDs are certain.
 // Otherwise a mapping must have the form that the portal gave it, and an owner must have stored it. The first two
-// releases did not record that either, so on the first start such a mapping counts unless its integration shows
+// releases did not record that either, so if guess is set, such a mapping counts unless its integration shows
 // that an admin has set it up, or has mappings that are known to be the portal's.
-func (tx *transaction) adopt(in *event.Integration, mappings []event.Mapping, first bool) {
+func (tx *transaction) adopt(in *event.Integration, mappings []event.Mapping, guess bool) {
 	if !generated(in) {
 		return
 	}
@@ -112,7 +95,7 @@ func (tx *transaction) adopt(in *event.Integration, mappings []event.Mapping, fi
 	uncertain := func(m event.Mapping) bool { return m.ChargedTo == "" && m.ID != mappingID(in.ID, m.Pattern) }
 	certain := slices.DeleteFunc(slices.Clone(mappings), uncertain)
 	hasMappings := len(certain) > 0 || len(linkOf(tx.after, in.ID).Mappings) > 0
-	if !first || in.Name != "" || hasMappings {
+	if !guess || in.Name != "" || hasMappings {
 		mappings = certain
 	} else if isAddress(in) {
 		mappings = slices.DeleteFunc(mappings, func(m event.Mapping) bool { return len(m.Types) == 0 }) // the portal required a choice
@@ -132,23 +115,6 @@ func (tx *transaction) adopt(in *event.Integration, mappings []event.Mapping, fi
 	if tx.before == nil && tx.isFirst(in.ID) && len(mappings) > 0 {
 		tx.after.Language, tx.after.TimeZone = strings.ReplaceAll(setting(in, settingLanguage), "_", "-"), setting(in, settingZone)
 		tx.follow(preferencesOf(&mappings[0]))
-	}
-}
-
-// Adopt creates the contacts for the addresses that earlier releases have stored.
-func (u *Upkeep) Adopt(ctx context.Context) {
-	for {
-		adopted, err := u.Contacts.Adopt(ctx, u.ConfigBucket().Patient())
-		if adopted > 0 {
-			u.Log.Info().Int("contacts", adopted).Msg("adopted contacts from an earlier release")
-		}
-		if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrClosed) {
-			return
-		}
-		u.Log.Warn().Err(err).Msg("cannot adopt all contacts from an earlier release; they still get their messages; retrying")
-		if !backoff.Sleep(ctx, adoptRetry) {
-			return
-		}
 	}
 }
 

@@ -62,7 +62,7 @@ func (s *Service) tryUpdate(ctx context.Context, by Editor, owner map[string]str
 	return tx.commit(ctx)
 }
 
-// load starts a transaction. It adopts what a node of an earlier release has left.
+// load starts a transaction. It adopts what an earlier release has left, because the migration may not have run yet.
 func (s *Service) load(by Editor, owner map[string]string) *transaction {
 	tx := &transaction{Service: s, by: by, before: s.registry.Contacts.Get(registry.ContactID(owner)), admit: func() error { return nil }}
 	tx.after = cmp.Or(tx.before, &registry.Contact{V: event.Version, Owner: owner, ChargedTo: cmp.Or(by.tenant(), event.TenantOf(owner))}).Clone()

@@ -14,9 +14,6 @@ type Upkeep struct {
 	Contacts *Service
 }
 
-// adoptRetry is the wait after contacts could not be adopted.
-const adoptRetry = time.Minute
-
 // repairEvery is how often a node looks for changes of contacts that were interrupted.
 const repairEvery = time.Second
 

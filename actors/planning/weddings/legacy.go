@@ -52,8 +52,3 @@ func importable(id string, owner facts.Owner) bool {
 	validID := id != "" && len(id) <= event.MaxIDBytes && id == facts.PublicID(id)
 	return validID && len(owner) > 0
 }
-
-// AwaitReplay returns once the weddings have the retained events of earlier releases, or ctx is done.
-func (c *Client) AwaitReplay(ctx context.Context) {
-	c.s.AwaitReplay(ctx)
-}

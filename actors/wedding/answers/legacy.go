@@ -15,9 +15,6 @@ func (bk *Book) AdoptComments() (adopted bool) {
 	return adopted
 }
 
-// HasOldComments reports whether AdoptComments may have changed the stored wedding.
-func (bk *Book) HasOldComments() bool { return len(bk.oldCommenters()) > 0 }
-
 // oldCommenters returns the sorted keys of the people whose answer has a comment, and no version, as in release 1.2.
 func (bk *Book) oldCommenters() (keys []string) {
 	for key, p := range *bk.People {

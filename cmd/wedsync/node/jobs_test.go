@@ -51,7 +51,7 @@ func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 		}
 	}
 	testkit.EventuallyEqual(t, "the jobs that have panicked", len(names), func() int { return len(a.actors("").PanickedJobs) })
-	for _, name := range []string{"audit", "calendar-import", "contact-adoption"} {
+	for _, name := range []string{"audit", "migration"} {
 		a.awaitResponse("/metrics", fmt.Sprintf("wedsync_job_panics_total{name=%q} 1", name))
 	}
 

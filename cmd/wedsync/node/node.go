@@ -236,6 +236,7 @@ func (n *Node) addParts() {
 	n.addLeaderJob(outagesLease, n.System.TellOutages)
 	n.addLeaderJob(calendarsLease, n.System.WatchCalendars)
 	n.addLeaderJob(mailboxesLease, func(ctx context.Context) error { return n.System.ReadMailboxes(ctx, n.webhooks.ReceiveMail) })
+	n.addMigration()
 	n.addShutdown("actors", n.System.Stop)
 	n.records.AddTo(&n.group)
 	n.addTask(n.runFitness)

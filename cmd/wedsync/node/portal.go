@@ -21,10 +21,10 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 	n.onClose(func(context.Context) { n.sessions.Close() })
 	n.people = &access.People{Sessions: n.sessions, Codes: n.buckets.answers}
 	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
-		Bucket: n.buckets.config, Codes: n.buckets.answers, Weddings: n.System.Weddings(), AwaitReplay: n.System.Weddings().AwaitReplay,
-		Owners: n.Registry, Logger: n.part("calendars"), Now: n.cfg.Clock.Now, Jobs: n.jobs,
+		Bucket: n.buckets.config, Codes: n.buckets.answers, Weddings: n.System.Weddings(),
+		Owners: n.Registry, Logger: n.part("calendars"), Now: n.cfg.Clock.Now,
 	})
-	return n.opened(err, func(context.Context) { n.calendars.Close() })
+	return err
 }
 
 // openPortal creates the portal for suppliers and couples. It calls the API and signs WebSocket tokens, so openAPI

@@ -18,6 +18,7 @@ func (n *Node) startSteps() []startStep {
 		{n.refuseOldMembers, "the releases of the other nodes"},
 		{n.awaitCores, "the other core nodes"},
 		{n.openJournal, "the log"},
+		{n.skipMigrationIfNew, "the contents of the log"},
 		{n.openFitness, "the leases in the log"},
 		{n.openKeys, "the node's keys"},
 		{n.openRegistry, "the integrations and mappings in the log"},

@@ -150,6 +150,7 @@ func (a agency) upgradeFrom17() {
 	old := regexp.MustCompile(`,"(notify":false|telling":true|coupleDue":"[^"]*")`).ReplaceAll(stored.Data, nil)
 	_, err = a.Journal.Weddings().Save(a.t.Context(), "w1", old, stored.Revision)
 	a.must(err)
+	a.forgetMigration()
 	a.crash()
 }
 
