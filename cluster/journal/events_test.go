@@ -337,7 +337,7 @@ func TestCancelledContexts(t *testing.T) {
 			_, err := j.Work.Queue("crm").Append(ctx, "", []*event.Delivery{newDelivery(1, "crm")})
 			return err
 		},
-		"Unpark":        func() error { return j.Work.Remove(ctx, 1) },
+		"Work.Remove":   func() error { return j.Work.Remove(ctx, 1) },
 		"Record":        func() error { return j.Record(ctx, "", newRecord("x")) },
 		"Records":       func() error { _, err := j.Records(ctx, 0, 1, time.Hour); return err },
 		"PurgeRecords":  func() error { return j.PurgeRecords(ctx, 1) },
@@ -398,7 +398,7 @@ func TestClosed(t *testing.T) {
 	for name, call := range map[string]func() error{
 		"Append":      func() error { _, err := j.Append(t.Context(), newEvent("a:b")); return err },
 		"Enqueue":     func() error { return j.Work.Enqueue(t.Context(), newDelivery(1, "crm")) },
-		"Unpark":      func() error { return j.Work.Remove(t.Context(), 1) },
+		"Work.Remove": func() error { return j.Work.Remove(t.Context(), 1) },
 		"Records":     func() error { _, err := j.Records(t.Context(), 0, 1, time.Hour); return err },
 		"DeadLetters": func() error { _, err := j.DeadLetters(t.Context(), journal.DeadQuery{}); return err },
 		"Last":        func() error { _, err := j.Last(t.Context(), "a:b"); return err },

@@ -104,7 +104,7 @@ func (s *Set) configReplicas(ctx context.Context) ([]string, error) {
 	return nodes, nil
 }
 
-// askOldest returns nil if the node is stopped, runs an earlier release, or cannot read its files.
+// askOldest returns nil if the node is stopped or cannot read its files.
 func (s *Set) askOldest(ctx context.Context, node string, subjects []string) (oldest map[string]uint64, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, oldestTimeout)
 	defer cancel()

@@ -61,7 +61,7 @@ const (
 	kindTold = "told" // a closed digest; it is released before the members of the next one
 )
 
-// The kinds of a batch's members and of its closed digests. Nodes of older releases send the members separately.
+// The kinds of a batch's members and of its closed digests.
 const (
 	kindMany     = "many"
 	kindToldMany = kindTold + "+"

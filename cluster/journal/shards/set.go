@@ -1,5 +1,5 @@
 // Package shards hands out the events and the queue entries of the shards that this node has taken over. In a shared log, two
-// goroutines read for all of them. Each shard has one more, for the deprecated NextDeliveries.
+// goroutines read for all of them.
 package shards
 
 import (

@@ -45,7 +45,7 @@ func (a *Admin) lastLags([]byte) any {
 // addLags marks the nodes that are far behind in any of the leader's streams.
 func (a *Admin) addLags(ctx context.Context, nodes []Node, leader string) {
 	var lags map[string]uint64
-	_ = ask(ctx, a.Client.Query, lagsTimeout, lagsSubject+peerID(leader), "", &lags) // release 1.5 does not serve it
+	_ = ask(ctx, a.Client.Query, lagsTimeout, lagsSubject+peerID(leader), "", &lags) // without a response, the lags stay unknown
 	for i, n := range nodes {
 		if lag := lags[n.Name]; lag > n.Lag {
 			nodes[i].Current = false
