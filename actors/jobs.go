@@ -21,7 +21,7 @@ func (s *System) startJobs() {
 	follow("wedding-index", s.weddings.Index.Follow)
 	follow("unreachable-addresses", s.weddings.Suppressions.Follow)
 	follow("circuits-watch", s.circuits.Follow)
-	start("maintenance", s.weddings.Maintain)
+	start("maintenance", s.weddings.Maintainer().Run)
 	start("preflight", s.preflight.Run)
 	start("reminders", s.reminders.Run)
 	start("review-queue", s.resend.ReleaseReviewed)

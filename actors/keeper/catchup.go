@@ -119,28 +119,28 @@ type owing struct {
 
 // catchUp applies the routed events in the backlog, oldest first. It rests for as long as it works, and stops early
 // when this node no longer leads. It returns the number of events that it has applied.
-func (s *Service) catchUp(ctx context.Context, backlog progress.Backlog) (applied int, err error) {
-	routed, err := s.Journal.Routing.RoutedUpTo(ctx)
+func (mt Maintainer) catchUp(ctx context.Context, backlog progress.Backlog) (applied int, err error) {
+	routed, err := mt.s.Journal.Routing.RoutedUpTo(ctx)
 	if err != nil || backlog[0].From > routed {
 		return 0, err
 	}
-	c := &catchUp{Service: s, unfinished: map[sent]string{}}
+	c := &catchUp{Service: mt.s, unfinished: map[sent]string{}}
 	if err := c.findUnfinished(ctx, backlog); err != nil {
 		return 0, err
 	}
 	left, logged := backlog.Size(), time.Now()
 	for _, span := range backlog {
-		for span.To = min(span.To, routed); span.From <= span.To && span.Cause != progress.Lost && s.Leads(); {
+		for span.To = min(span.To, routed); span.From <= span.To && span.Cause != progress.Lost && mt.s.Leads(); {
 			began := time.Now()
 			end, err := c.page(ctx, span)
 			if err != nil {
 				return c.applied, err
 			}
 			left, span.From = left-(end-span.From+1), end+1
-			s.Backlog.Set(float64(left))
+			mt.s.Backlog.Set(float64(left))
 			if time.Since(logged) > progressEvery {
 				logged = time.Now()
-				s.Log.Info().Int("applied", c.applied).Uint64("left", left).Msg("updating weddings from the log")
+				mt.s.Log.Info().Int("applied", c.applied).Uint64("left", left).Msg("updating weddings from the log")
 			}
 			backoff.Sleep(ctx, time.Since(began))
 		}
@@ -232,7 +232,7 @@ func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cau
 	}
 	result, err := c.Do(ctx, firstKey(st), a)
 	if bad, ok := errors.AsType[*UndecodableError](err); ok {
-		return false, errors.Join(err, c.rebuild(ctx, bad.id))
+		return false, errors.Join(err, c.Maintainer().rebuild(ctx, bad.id))
 	}
 	if err != nil || result.NotFound {
 		return false, err
@@ -276,17 +276,17 @@ func (c *catchUp) dues(ev *event.Event, st *facts.Statement) (all []Due) {
 }
 
 // rebuild deletes a damaged wedding, and has the retained events applied again.
-func (s *Service) rebuild(ctx context.Context, id string) error {
-	s.Log.Error().Str("wedding", facts.PublicID(id)).Msg("the wedding's record is damaged; rebuilding it from the retained events")
-	first, last, err := s.Journal.Bounds(ctx)
+func (mt Maintainer) rebuild(ctx context.Context, id string) error {
+	mt.s.Log.Error().Str("wedding", facts.PublicID(id)).Msg("the wedding's record is damaged; rebuilding it from the retained events")
+	first, last, err := mt.s.Journal.Bounds(ctx)
 	first = max(first, 1)
 	if err == nil && first <= last {
-		err = s.Journal.Weddings().AddToBacklog(ctx, progress.Span{From: first, To: last, Cause: progress.Earlier})
+		err = mt.s.Journal.Weddings().AddToBacklog(ctx, progress.Span{From: first, To: last, Cause: progress.Earlier})
 	}
 	if err != nil {
 		return err
 	}
-	return s.Journal.Weddings().Delete(ctx, id)
+	return mt.s.Journal.Weddings().Delete(ctx, id)
 }
 
 // AddUnapplied adds a wedding's events among the newest of the backlog to w, which is the caller's copy of the wedding.

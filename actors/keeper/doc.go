@@ -8,5 +8,5 @@
 // The Service hands out a type for each kind of caller: [Intake] for routing, [Reporter] for deliveries, [Screener] for events from
 // outside, and [Previewer], [RecordLinks], [AddressBook], [Deletions], [URLs], [Directory] and [Policy].
 //
-// The package's only background job is [Service.Maintain].
+// The package's only background job is [Maintainer.Run].
 package keeper

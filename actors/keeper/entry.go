@@ -40,13 +40,13 @@ func (k *Keeper) restoreEntry(ctx context.Context, entry []byte, cause error) er
 func (s *Service) suspectEntry(key string) { s.suspects.Store(key, nil) }
 
 // checkSuspects repairs the suspected index entries that differ from their weddings.
-func (s *Service) checkSuspects(ctx context.Context) {
-	for stored := range s.suspects.Range {
+func (mt Maintainer) checkSuspects(ctx context.Context) {
+	for stored := range mt.s.suspects.Range {
 		key, _ := stored.(string)
-		s.suspects.Delete(key)
-		err := s.checkEntry(ctx, key)
+		mt.s.suspects.Delete(key)
+		err := mt.checkEntry(ctx, key)
 		if err != nil { // the request that raised the suspicion has reported the cause
-			s.suspectEntry(key)
+			mt.s.suspectEntry(key)
 		}
 		if errors.Is(err, journal.ErrUnavailable) {
 			return
@@ -55,17 +55,17 @@ func (s *Service) checkSuspects(ctx context.Context) {
 }
 
 // checkEntry repairs the index entry of the wedding with a key. The entry of a wedding that is not stored may be a moment ahead.
-func (s *Service) checkEntry(ctx context.Context, key string) error {
-	if err := s.Index.Await(ctx); err != nil {
+func (mt Maintainer) checkEntry(ctx context.Context, key string) error {
+	if err := mt.s.Index.Await(ctx); err != nil {
 		return err
 	}
-	w, stored, err := s.readStored(ctx, key)
-	if w == nil || s.Index.Agrees(key, w, stored.Data) {
+	w, stored, err := mt.s.readStored(ctx, key)
+	if w == nil || mt.s.Index.Agrees(key, w, stored.Data) {
 		return err
 	}
 	if w.AliasOf != "" {
-		return s.Journal.Weddings().SaveEntry(ctx, key, []byte(index.AliasEntry))
+		return mt.s.Journal.Weddings().SaveEntry(ctx, key, []byte(index.AliasEntry))
 	}
-	_, err = s.Do(ctx, key, &Prune{})
+	_, err = mt.s.Do(ctx, key, &Prune{})
 	return err
 }

@@ -34,7 +34,7 @@ func TestAFailedWriteDoesNotListAMergedWeddingAgain(t *testing.T) {
 	}
 	o.must(o.Journal.Weddings().SaveEntry(ctx, "k7", outdatedEntry)) // the first half of the duplicate's write
 
-	keeper.CheckSuspects(o.Service, cut) // a check that fails must be repeated
+	keeper.CheckSuspects(o.Maintainer(), cut) // a check that fails must be repeated
 	o.must(o.Index.Await(ctx))
 	if o.Index.At("k7") == nil {
 		t.Fatal("the outdated entry is not listed")
@@ -109,7 +109,7 @@ func TestAnOutdatedWriterDoesNotListADeletedWedding(t *testing.T) {
 func TestOnlyWrongEntriesAreRepaired(t *testing.T) {
 	t.Parallel()
 	for name, repair := range map[string]func(*oldWedding){
-		"the sweep": func(o *oldWedding) { o.must(keeper.Sweep(o.Service, o.t.Context())) },
+		"the sweep": func(o *oldWedding) { o.must(keeper.Sweep(o.Maintainer(), o.t.Context())) },
 		"a list": func(o *oldWedding) {
 			_, err := o.ReadEach(o.t.Context(), o.Index.Find(wedding.Query{}), func(int, *wedding.Wedding) {})
 			o.must(err)
@@ -146,5 +146,5 @@ func (o *oldWedding) maintainAsFollower() {
 		stop()
 		return false
 	}
-	o.Maintain(ctx)
+	o.Maintainer().Run(ctx)
 }

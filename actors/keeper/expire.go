@@ -34,14 +34,14 @@ func (s *Service) orphaned(r *tracking.Recipient) bool {
 
 // sweep deletes expired weddings, contacts and delete markers, and the remains of deleted integrations and interrupted writes. It also
 // repairs index entries, and converts the lists of release 1.2 in the weddings that have not changed since.
-func (s *Service) sweep(ctx context.Context) error {
-	if err := s.Index.Await(ctx); err != nil {
+func (mt Maintainer) sweep(ctx context.Context) error {
+	if err := mt.s.Index.Await(ctx); err != nil {
 		return err
 	}
-	store, deleted := s.Journal.Weddings(), 0
+	store, deleted := mt.s.Journal.Weddings(), 0
 	var failed error // one wedding must not keep the others from expiring
 	err := store.Each(ctx, func(id string, data []byte) error {
-		expired, err := s.sweepWedding(ctx, id, data)
+		expired, err := mt.sweepWedding(ctx, id, data)
 		if err != nil {
 			failed = err
 		} else if expired {
@@ -50,12 +50,12 @@ func (s *Service) sweep(ctx context.Context) error {
 		return ctx.Err()
 	})
 	if deleted > 0 {
-		s.Log.Info().Int("weddings", deleted).Msg("deleted expired weddings")
+		mt.s.Log.Info().Int("weddings", deleted).Msg("deleted expired weddings")
 	}
 	if err != nil {
 		return err
 	}
-	for _, e := range s.Index.Find(wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Expired(s.Now()) }}) {
+	for _, e := range mt.s.Index.Find(wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Expired(mt.s.Now()) }}) {
 		if _, err = store.Get(ctx, e.Key); errors.Is(err, journal.ErrNotFound) { // the entry was stored, but its wedding was not
 			err = store.Delete(ctx, e.Key)
 		}
@@ -63,29 +63,29 @@ func (s *Service) sweep(ctx context.Context) error {
 			return err
 		}
 	}
-	if s.ExpireContacts != nil {
-		failed = errors.Join(failed, s.ExpireContacts(ctx))
+	if mt.s.ExpireContacts != nil {
+		failed = errors.Join(failed, mt.s.ExpireContacts(ctx))
 	}
-	return errors.Join(failed, s.Journal.Buckets.ExpireDeletions(ctx, s.Now()))
+	return errors.Join(failed, mt.s.Journal.Buckets.ExpireDeletions(ctx, mt.s.Now()))
 }
 
-func (s *Service) sweepWedding(ctx context.Context, id string, data []byte) (expired bool, err error) {
+func (mt Maintainer) sweepWedding(ctx context.Context, id string, data []byte) (expired bool, err error) {
 	w, err := Decode(data)
 	w.StoredAs(id)
 	switch {
 	case err != nil:
-		err = s.rebuild(ctx, id)
+		err = mt.rebuild(ctx, id)
 	case w.AliasOf != "":
-		if _, err = s.Journal.Weddings().Get(ctx, w.AliasOf); errors.Is(err, journal.ErrNotFound) {
-			err = s.Journal.Weddings().Delete(ctx, id)
-		} else if err == nil && s.Index.At(id) != nil {
-			err = s.Journal.Weddings().SaveEntry(ctx, id, []byte(index.AliasEntry))
+		if _, err = mt.s.Journal.Weddings().Get(ctx, w.AliasOf); errors.Is(err, journal.ErrNotFound) {
+			err = mt.s.Journal.Weddings().Delete(ctx, id)
+		} else if err == nil && mt.s.Index.At(id) != nil {
+			err = mt.s.Journal.Weddings().SaveEntry(ctx, id, []byte(index.AliasEntry))
 		}
-	case s.expired(w):
-		result, err := s.Do(ctx, id, &Delete{IfExpired: true})
+	case mt.s.expired(w):
+		result, err := mt.s.Do(ctx, id, &Delete{IfExpired: true})
 		return result.Err() == nil, err
-	case slices.ContainsFunc(w.Recipients, s.orphaned), s.hasOldList(ctx, w), !s.Index.Agrees(id, w, data):
-		_, err = s.Do(ctx, id, &Prune{})
+	case slices.ContainsFunc(w.Recipients, mt.s.orphaned), mt.s.hasOldList(ctx, w), !mt.s.Index.Agrees(id, w, data):
+		_, err = mt.s.Do(ctx, id, &Prune{})
 	}
 	return false, err
 }

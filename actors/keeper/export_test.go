@@ -14,10 +14,10 @@ var Encode = encode
 const CommandsKept = commandsKept
 
 // Sweep is the periodic pass over all stored weddings.
-var Sweep = (*Service).sweep
+var Sweep = Maintainer.sweep
 
 // CheckSuspects is a step of Maintain.
-var CheckSuspects = (*Service).checkSuspects
+var CheckSuspects = Maintainer.checkSuspects
 
 // CommandTypes returns the types in the list of commands.
 func CommandTypes() []reflect.Type { return slices.Collect(maps.Keys(commands.byType)) }

@@ -169,7 +169,7 @@ func TestSweepConvertsWhat84fabde1HasLeft(t *testing.T) {
 	o.store()
 	o.wantTitles("Prelude Tuning")
 
-	o.must(keeper.Sweep(o.Service, t.Context()))
+	o.must(keeper.Sweep(o.Maintainer(), t.Context()))
 	o.wantTitles("Prelude")
 	o.must(o.Index.Await(t.Context()))
 	if e := o.Index.At("k7"); e == nil || e.Unread != 1 {

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
-// MaintenanceLoop names the loop of [Service.Maintain].
+// MaintenanceLoop names the loop of [Maintainer.Run].
 const MaintenanceLoop = "maintenance"
 
 const (
@@ -26,27 +26,33 @@ const (
 	lostKeptFor = 24 * time.Hour
 )
 
-// Maintain applies the backlog and removes expired weddings whenever this node leads, until ctx is done. It is safe
+// Maintainer is the background job that keeps the stored weddings and their index in order.
+type Maintainer struct{ s *Service }
+
+// Maintainer returns the Service's background job.
+func (s *Service) Maintainer() Maintainer { return Maintainer{s} }
+
+// Run applies the backlog and removes expired weddings whenever this node leads, until ctx is done. It is safe
 // for two nodes to do so while the lead changes. Every node also repairs the index entries that it suspects.
-func (s *Service) Maintain(ctx context.Context) {
-	loop := s.Clock.NewLoop(s.LoopName(MaintenanceLoop))
+func (mt Maintainer) Run(ctx context.Context) {
+	loop := mt.s.Clock.NewLoop(mt.s.LoopName(MaintenanceLoop))
 	defer loop.End()
-	sweepAt := s.Now().Add(firstSweep)
+	sweepAt := mt.s.Now().Add(firstSweep)
 	var retry retryState
 	for loop.Poll(ctx, pollEvery) {
-		s.checkSuspects(ctx)
-		if !s.Leads() {
-			s.Backlog.Set(0)
+		mt.checkSuspects(ctx)
+		if !mt.s.Leads() {
+			mt.s.Backlog.Set(0)
 			continue
 		}
-		s.applyBacklog(ctx, &retry)
-		if s.Now().Before(sweepAt) {
+		mt.applyBacklog(ctx, &retry)
+		if mt.s.Now().Before(sweepAt) {
 			continue
 		}
-		sweepAt = s.Now().Add(sweepEvery)
-		if err := s.sweep(ctx); err != nil && ctx.Err() == nil {
-			sweepAt = s.Now().Add(firstSweep)
-			s.Log.Warn().Err(err).Msg("cannot remove expired weddings; retrying later")
+		sweepAt = mt.s.Now().Add(sweepEvery)
+		if err := mt.sweep(ctx); err != nil && ctx.Err() == nil {
+			sweepAt = mt.s.Now().Add(firstSweep)
+			mt.s.Log.Warn().Err(err).Msg("cannot remove expired weddings; retrying later")
 		}
 	}
 }
@@ -70,26 +76,26 @@ func (s *Service) PauseCatchUp(ctx context.Context) (resume func(), err error) {
 	return s.catchingUp.Unlock, nil
 }
 
-func (s *Service) applyBacklog(ctx context.Context, r *retryState) {
-	if !s.catchingUp.TryLock() {
+func (mt Maintainer) applyBacklog(ctx context.Context, r *retryState) {
+	if !mt.s.catchingUp.TryLock() {
 		return
 	}
-	defer s.catchingUp.Unlock()
-	backlog, err := s.noteLost(ctx, r)
+	defer mt.s.catchingUp.Unlock()
+	backlog, err := mt.noteLost(ctx, r)
 	if err != nil {
 		return // routing reports an unavailable log
 	}
-	s.Backlog.Set(float64(backlog.Size()))
+	mt.s.Backlog.Set(float64(backlog.Size()))
 	began := time.Now()
 	tooSoon := began.Before(r.earliest) || began.Before(r.latest) && slices.Equal(backlog, r.left)
 	if len(backlog) == 0 || tooSoon {
 		return
 	}
-	applied, err := s.catchUp(ctx, backlog)
+	applied, err := mt.catchUp(ctx, backlog)
 	if ctx.Err() != nil {
 		return
 	}
-	r.left, _ = s.Journal.Weddings().Backlog(ctx) // after an error, the next poll finds a change
+	r.left, _ = mt.s.Journal.Weddings().Backlog(ctx) // after an error, the next poll finds a change
 	r.pause = min(max(2*r.pause, pollEvery), longestPause)
 	if !slices.Equal(backlog, r.left) {
 		r.pause = 0
@@ -97,30 +103,30 @@ func (s *Service) applyBacklog(ctx context.Context, r *retryState) {
 	r.earliest, r.latest = time.Now().Add(min(restFactor*time.Since(began), longestPause)), time.Now().Add(r.pause)
 	switch {
 	case err != nil:
-		s.Log.Warn().Err(err).Int("applied", applied).Uint64("left", r.left.Size()).Msg("cannot update weddings from the log; retrying")
+		mt.s.Log.Warn().Err(err).Int("applied", applied).Uint64("left", r.left.Size()).Msg("cannot update weddings from the log; retrying")
 	case applied > 0:
-		s.Log.Info().Int("applied", applied).Uint64("left", r.left.Size()).Msg("updated weddings from the log")
+		mt.s.Log.Info().Int("applied", applied).Uint64("left", r.left.Size()).Msg("updated weddings from the log")
 	}
 }
 
 // noteLost marks the events that have left the log before they could be applied, and returns the backlog.
-func (s *Service) noteLost(ctx context.Context, r *retryState) (progress.Backlog, error) {
-	store := s.Journal.Weddings()
+func (mt Maintainer) noteLost(ctx context.Context, r *retryState) (progress.Backlog, error) {
+	store := mt.s.Journal.Weddings()
 	backlog, err := store.Backlog(ctx)
 	if len(backlog) == 0 || err != nil {
 		return nil, err
 	}
-	first, _, err := s.Journal.Bounds(ctx)
+	first, _, err := mt.s.Journal.Bounds(ctx)
 	if err != nil {
 		return nil, err
 	}
 	before, _ := backlog.Count(progress.Lost)
 	lost, from := backlog.MarkLost(first).Count(progress.Lost)
 	if lost > before || lost > 0 && r.lostAt.IsZero() {
-		r.lostAt = s.Now()
-		s.Log.Error().Uint64("events", lost).Uint64("seq", from).Msg("events have left the log before they could be added to their weddings")
+		r.lostAt = mt.s.Now()
+		mt.s.Log.Error().Uint64("events", lost).Uint64("seq", from).Msg("events have left the log before they could be added to their weddings")
 	}
-	if expired := s.Now().Sub(r.lostAt) > lostKeptFor; lost > before || lost > 0 && expired {
+	if expired := mt.s.Now().Sub(r.lostAt) > lostKeptFor; lost > before || lost > 0 && expired {
 		err = store.ChangeBacklog(ctx, func(b progress.Backlog) progress.Backlog {
 			backlog = b.MarkLost(first)
 			if expired {

@@ -51,7 +51,7 @@ type Service struct {
 	Erased func(*event.Delivery) bool
 	// Unheard returns why the replies to an agency's mails may not arrive, or nil.
 	Unheard func(ctx context.Context, agency string) *readiness.Unheard
-	// Leads reports whether this node maintains the weddings; see [Service.Maintain].
+	// Leads reports whether this node maintains the weddings; see [Maintainer.Run].
 	Leads func() bool
 	// ExpireContacts deletes the contacts that expired weddings have left. It may be nil.
 	ExpireContacts func(context.Context) error
