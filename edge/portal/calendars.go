@@ -45,7 +45,6 @@ type CalendarBucket interface {
 
 // Owners decides whom an event concerns. [registry.Registry] implements it.
 type Owners interface {
-	NotFor(ev *event.Event, in *event.Integration, vars map[string]string) string
 	Concerns(who *event.DataSubject) func(*event.Event) bool
 }
 
