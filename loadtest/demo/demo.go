@@ -29,7 +29,6 @@ type ClickHouse interface {
 	Version(ctx context.Context) (string, error)
 	Summary(ctx context.Context, since time.Time) ([]analytics.IntegrationSummary, error)
 	SLO(ctx context.Context, q analytics.SLOQuery) (analytics.SLOReport, error)
-	Counts(ctx context.Context) (analytics.Counts, error)
 }
 
 var _ ClickHouse = (*analytics.Store)(nil)
