@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -183,6 +184,15 @@ func (a *archive) unpack(file string) (m manifest) {
 	return m
 }
 
+// awaitMigration waits until the job has finished, and is therefore not listed.
+func (a *archive) awaitMigration(ctx context.Context) {
+	a.t.Helper()
+	testkit.Eventually(a.t, "the end of the migration", func() (string, bool) {
+		jobs := a.call(ctx, http.MethodGet, "/api/actors?kind=job&id=migration", "")
+		return jobs, !strings.Contains(jobs, `"migration"`)
+	})
+}
+
 // check opens the data in a file with the current program.
 func (a *archive) check(ctx context.Context, file string) {
 	a.t.Helper()
@@ -190,6 +200,8 @@ func (a *archive) check(ctx context.Context, file string) {
 	a.key = m.Key
 	a.begin(current)
 	a.ready(ctx)
+	a.checkResponses(ctx, m.Responses)
+	a.awaitMigration(ctx)
 	a.checkResponses(ctx, m.Responses)
 	a.checkKey(ctx)
 
