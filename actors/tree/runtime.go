@@ -52,7 +52,7 @@ func NewRuntime(cfg Config) *Runtime {
 		policy:     cfg.Restart,
 		restarted:  cfg.Restarted,
 		system:     system,
-		goroutines: newPool(),
+		goroutines: new(pool),
 	}
 }
 
