@@ -40,7 +40,8 @@ func (k *Keeper) postponeVisit() bool {
 		k.change.postponed = time.Now()
 	}
 	recent := time.Since(k.change.at) < postponeFor && time.Since(k.change.postponed) < postponeFor
-	if recent && (k.delivering() || k.next != nil) && !k.hasMessages() {
+	awaitsResults := k.delivering() || k.next != nil
+	if recent && awaitsResults && !k.hasMessages() {
 		return true
 	}
 	k.change.postponed = time.Time{}
@@ -53,8 +54,11 @@ func (k *Keeper) mayVisitNow() bool {
 	if _, editing := k.edits.Load(k.id); editing || k.w.Planned || k.delivering() {
 		return false
 	}
-	return k.w.Due.Equal(time.Unix(1, 0)) && k.Suppressions.Loaded()
+	return k.isDue() && k.Suppressions.Loaded()
 }
+
+// isDue reports whether the wedding must be visited immediately.
+func (k *Keeper) isDue() bool { return k.w.Due.Equal(time.Unix(1, 0)) }
 
 // delivering reports whether any deliveries have yet to be routed or to finish.
 func (k *Keeper) delivering() bool {

@@ -36,8 +36,8 @@ func TestVisitWaitsOnlyBrieflyForDeliveries(t *testing.T) {
 	o := newOldWedding(t)
 	k := o.delivering()
 	k.StayRecent()
-	o.process(k, &keeper.Wake{Patient: true})
-	if !o.isDue() {
+	result := o.process(k, &keeper.Wake{Patient: true})
+	if !result.Postponed || !o.isDue() {
 		t.Fatal("the visit did not wait for the pending delivery")
 	}
 	testkit.EventuallyEqual(t, "due, while it keeps changing", false, func() bool {

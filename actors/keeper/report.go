@@ -70,6 +70,7 @@ func (k *Keeper) report(ctx context.Context, m *messaging.Report) (Result, error
 		case r.Personal && k.Reminds(k.w.Agency) && failed:
 			k.w.Reminder().Undelivered(k.w.Tracker().PersonKey(r), to)
 			k.reschedule()
+		case k.isDue(): // the visit compares every recipient
 		case finished && !tracking.ExpectsDelivery(r) && (len(r.Record.Webhooks) > 0 || k.w.Messenger().Lags(r)):
 			k.wakeBy(time.Unix(1, 0).UTC())
 		}
@@ -220,7 +221,7 @@ func (s *Service) Addresses(d *event.Delivery) []tracking.Address {
 	}
 	if isInternal(d.Vendor) { // each target channel is a recipient
 		defer routing.Recovered(&err)
-		call, err := conn.Call(d, s.Now())
+		call, err := conn.Call(new(*d), s.Now()) // with the copy, d need not be on the heap
 		if err != nil || call.Event == nil {
 			return nil
 		}

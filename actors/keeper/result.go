@@ -34,7 +34,8 @@ type Result struct {
 	Message     *MessageContent       `json:"letter,omitempty"`
 	Reopened    *messaging.Notice     `json:"reopened,omitempty"` // see LoseNotice
 	Superseded  bool                  `json:"superseded,omitempty"`
-	Deferred    bool                  `json:"deferred,omitempty"` // a report is only in memory
+	Deferred    bool                  `json:"deferred,omitempty"`  // a report is only in memory
+	Postponed   bool                  `json:"postponed,omitempty"` // see Wake.Patient
 	Reviewed    bool                  `json:"reviewed,omitempty"`
 	Corrections []tracking.Correction `json:"corrections,omitempty"`
 	Wedding     *wedding.Wedding      `json:"record,omitempty"`

@@ -2,6 +2,7 @@ package keeper
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -23,7 +24,7 @@ type Wake struct {
 
 func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	if m.Patient && k.postponeVisit() {
-		return Result{}, nil
+		return Result{Postponed: true}, nil
 	}
 	verify := k.verifyUnlessSaved
 	if m.Sent == 0 && k.hasMessages() { // they may be sent without a write
@@ -108,9 +109,15 @@ func (k *Keeper) reschedule() {
 	}
 }
 
+// ErrPostponed means that a patient Wake has done nothing.
+var ErrPostponed = errors.New("the visit is postponed")
+
 // Wake sends a Wake command to the wedding with a key. It returns the wedding if that has unsent notices, and otherwise nil.
 func (s *Service) Wake(ctx context.Context, id string, m Wake) (*wedding.Wedding, error) {
 	result, err := s.Do(ctx, id, &m)
+	if result.Postponed {
+		return nil, ErrPostponed
+	}
 	if result.Wedding != nil {
 		result.Wedding.SetPolicy(s.Policy())
 	}

@@ -301,7 +301,7 @@ func (x *index) resolve(channel, eventType string, about subject, trial *Trial) 
 	if len(routes) == 0 {
 		return nil, false
 	}
-	found = make([]Match, 0, 4)
+	found = make([]Match, 0, len(routes))
 	for _, r := range routes {
 		if r.takes(channel, about) && (!isOptIn(channel, eventType) || r.names(eventType)) {
 			found = x.appendMatches(r, segments, eventType, found)

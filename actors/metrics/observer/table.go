@@ -133,15 +133,10 @@ func (t *Table) SetRestart(pid *actor.PID, at time.Time) {
 	}
 }
 
-// SetCalls records the state of an integration's calls. Only the integration's actor may call it. It writes and
-// allocates nothing if the state has not changed.
+// SetCalls records the state of an integration's calls. Only the integration's actor may call it.
 func (t *Table) SetCalls(pid *actor.PID, calls Calls) {
-	h := t.handleOf(pid)
-	if h == nil {
-		return
-	}
-	if old := h.calls.Load(); old == nil || *old != calls {
-		h.calls.Store(new(calls))
+	if h := t.handleOf(pid); h != nil {
+		h.calls.Store(&calls)
 	}
 }
 

@@ -150,7 +150,10 @@ func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
 	limited, cancel := context.WithTimeout(priority.NewContext(ctx, classOf(e, d.Now())), visitTimeout)
 	defer cancel()
 	err := job.Try(ctx, func() error { // a panic delays only this wedding
-		if err := d.visit(limited, e.Key); err != nil {
+		switch err := d.visit(limited, e.Key); {
+		case errors.Is(err, keeper.ErrPostponed): // it has written no entry to wait for
+			return nil
+		case err != nil:
 			return err
 		}
 		return d.Weddings.Index.Await(limited)

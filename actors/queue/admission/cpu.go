@@ -3,7 +3,6 @@ package admission
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"runtime/metrics"
 	"time"
@@ -34,9 +33,9 @@ func (c *cpuMeter) full() bool {
 // cpuDemand returns how long the process's threads have run or waited for a core, or 0 if that is unknown. Usage alone would
 // look low while other processes take the cores. See Documentation/scheduler/sched-stats.rst in Linux.
 func cpuDemand() (sum time.Duration) {
-	threads, _ := filepath.Glob("/proc/self/task/*/schedstat") // the pattern is valid
-	for _, path := range threads {
-		text, _ := os.ReadFile(filepath.Clean(path)) // the thread may have ended
+	threads, _ := os.ReadDir("/proc/self/task") // only Linux has it
+	for _, thread := range threads {
+		text, _ := os.ReadFile("/proc/self/task/" + thread.Name() + "/schedstat") // the thread may have ended
 		var ran, waited time.Duration
 		if _, err := fmt.Sscan(string(text), &ran, &waited); err == nil {
 			sum += ran + waited

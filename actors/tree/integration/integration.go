@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery/latency"
 	"github.com/wedsync/wedsync/actors/delivery/turns"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/actors/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/pipeline/logsync"
 	"github.com/wedsync/wedsync/actors/queue/admission"
@@ -107,6 +108,7 @@ type integration struct {
 
 	rate        delivery.SuccessRate
 	bottleneck  bottleneck
+	observed    observer.Calls // what the observer has
 	state       event.State
 	since       time.Time
 	lastError   string

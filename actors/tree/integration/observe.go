@@ -23,5 +23,8 @@ func (in *integration) observe(holds hold.List) {
 			calls.NextAttempt = times.Later(calls.NextAttempt, retry)
 		}
 	}
-	in.Runtime.Observer.SetCalls(in.Self, calls)
+	if calls != in.observed {
+		in.observed = calls
+		in.Runtime.Observer.SetCalls(in.Self, calls)
+	}
 }

@@ -105,6 +105,8 @@ func (r *Recipient) makeRoom() bool {
 
 func (r *Recipient) add(c event.Content) *Pending {
 	p := &Pending{Stamp: facts.NewestStamp(c), Correction: c.Correction}
+	p.Facts = slices.Grow(p.Facts, len(c.Facts))
+	p.Values = slices.Grow(p.Values, len(c.Facts))
 	for _, f := range c.Facts {
 		p.Facts, p.Values = append(p.Facts, f.Name), append(p.Values, facts.Hash(f.Value))
 		if !slices.Contains(c.Events, f.Stamp.Seq) {
