@@ -116,6 +116,9 @@ func TestOneHangingHostDoesNotMakeTheGateFull(t *testing.T) {
 		if got := gate.NodeLimited("299"); got != want {
 			t.Errorf("with %d hosts, the last call waits for the node: %t", hosts, got)
 		}
+		if got := gate.HostCrowded("299"); got == want || gate.HostCrowded("0") {
+			t.Errorf("with %d hosts, the last call waits for its host: %t; the first must not", hosts, got)
+		}
 	}
 }
 

@@ -23,6 +23,14 @@ func (g *Gate) NodeLimited(id string) bool {
 	return v != nil && g.onlyReserveLeft() && g.waitsWithinLimits(v)
 }
 
+// HostCrowded reports whether an integration's first call must wait because its host holds most of the node's slots.
+func (g *Gate) HostCrowded(id string) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	v := g.entries[id]
+	return v != nil && v.inFlight == 0 && !g.hostHasRoom(v)
+}
+
 func (g *Gate) waitsWithinLimits(v *gateEntry) bool {
 	queued := v.list != nil && v.list != &g.reserved
 	return queued && g.withinLimits(v)

@@ -19,6 +19,7 @@ type bottleneck struct {
 	oldest, searchedAt time.Time // the last result of oldestDue
 	silentSince        time.Time // since when no call in flight has finished; zero if there is none
 	slow               bool      // the last call alone exceeded the latency objective
+	quick              bool      // the last call succeeded within longCall
 	hogsSlots          bool      // the last call took longer than longCall, and more are to follow
 }
 
@@ -88,6 +89,7 @@ func (in *integration) noteCall(a *exchange.Result, now time.Time) {
 	b, took := &in.bottleneck, time.Duration(a.Attempt.Duration)
 	b.silentSince = now
 	b.slow = took > analytics.LatencyLimit
+	b.quick = took <= longCall && a.Verdict.Kind == contract.KindDelivered
 	b.hogsSlots = took > longCall && in.inbox.Len() > 1 && in.mailbox == "" // mail has its own share
 	if in.mailbox != "" && a.Verdict.Kind == contract.KindDelivered {
 		in.cfg.Waits.MailSent(in.mailbox, now)

@@ -101,7 +101,13 @@ func (in *integration) sweepNow() {
 	holds, idle := in.holds(), in.calling() == 0
 	onlyAsking := idle && !in.queued && holds.Applies(event.HoldWedding)
 	awaitsSlot := idle && in.queued
-	in.step(core.Sweep{Behind: holds.Applies(event.HoldBusy) || onlyAsking, AwaitsSlot: awaitsSlot, SlotsFull: awaitsSlot && in.cfg.Gate.NodeLimited(in.id)})
+	in.step(core.Sweep{Behind: holds.Applies(event.HoldBusy) || onlyAsking, AwaitsSlot: awaitsSlot, SlotsFull: awaitsSlot && in.slotsFull()})
+}
+
+// slotsFull reports whether the node's call slots limit the integration. A host that holds most of them counts only if it
+// responds quickly, because one slow host must not slow routing down.
+func (in *integration) slotsFull() bool {
+	return in.cfg.Gate.NodeLimited(in.id) || in.bottleneck.quick && in.cfg.Gate.HostCrowded(in.id)
 }
 
 // sync starts a worker that uses the log for the Inbox.
