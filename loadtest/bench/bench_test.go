@@ -90,4 +90,8 @@ func TestRatioOfTurns(t *testing.T) {
 	if want := "2.00 ±0.20 (36 against 20)"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+	got = figure{what: "a wait"}.row([]float64{5, 7}, []float64{9000, 9000}).got
+	if want := "0.00067 ±0.00011 (6 against 9000)"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
 }

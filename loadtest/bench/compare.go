@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -90,7 +91,12 @@ func (f figure) row(newer, older []float64) row {
 	if f.lowerIsBetter {
 		target = "<= 1"
 	}
-	return row{f.what, fmt.Sprintf("%.2f ±%.2f (%.4g against %.4g)", medianOf(ratios), noise, medianOf(newer), medianOf(older)), target}
+	ratio, decimals := medianOf(ratios), 2
+	if ratio > 0 && ratio < 0.01 {
+		decimals = 1 - int(math.Floor(math.Log10(ratio))) // two significant digits
+	}
+	got := fmt.Sprintf("%.*f ±%.*f (%.4g against %.4g)", decimals, ratio, decimals, noise, medianOf(newer), medianOf(older))
+	return row{f.what, got, target}
 }
 
 func medianOf(values []float64) float64 {

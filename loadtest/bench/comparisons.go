@@ -44,9 +44,10 @@ func slowVendors(b *bench) func(string) []float64 {
 	return turn
 }
 
-// changing creates a side's weddings. In each turn, it then delivers count changes.
+// changing creates a side's weddings, and warms the nodes up with one turn: their first changes are slower, because the heap grows
+// and connections open. In each turn, it then delivers count changes.
 func (b *bench) changing(s *side, count, inFlight int) func(string) []float64 {
-	b.flow(broadcasting(s, timelineBody), prefixOf(0), changeWeddings, inFlight, changeSuppliers)
+	b.flow(broadcasting(s, timelineBody), prefixOf(0), max(changeWeddings, count), inFlight, changeSuppliers)
 	return func(prefix string) []float64 {
 		run := per(count, b.useUntilQuiet(s, func() { b.flow(s, prefix, count, inFlight, changeSuppliers) }))[0]
 		return []float64{run.rate, run.cpu}
@@ -58,7 +59,7 @@ func (b *bench) useUntilQuiet(s *side, load func()) use {
 	var took time.Duration
 	u := useOf(s.targets, func() {
 		took = timed(load)
-		b.Sleep(1500 * time.Millisecond)
+		b.Sleep(1200 * time.Millisecond)
 	})
 	u.took = took
 	return u
