@@ -9,7 +9,7 @@ builds:
     main: ./cmd/wedsync
     targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64]
     env: [CGO_ENABLED=0]
-    flags: [-trimpath, -buildvcs=false]
+    flags: [-trimpath, -buildvcs=false, -pgo=deploy/package/cpu.pprof] # "make profile" renews the profile
     ldflags:
       - -s -w
       - -X github.com/wedsync/wedsync/cmd/wedsync/node.release={{ .Env.VERSION }}

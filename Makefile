@@ -20,6 +20,7 @@ RELEASED := 475938d1
 
 BIN     := bin/wedsync
 TOOLS   := $(CURDIR)/.tools
+PROFILE := deploy/package/cpu.pprof
 SCRIPTS := loadtest/scripts
 INSTALL := $(SCRIPTS)/install.sh
 
@@ -161,10 +162,17 @@ cover: deps deps-slow ## Run all tests and print the statement coverage; fails b
 	$(SCRIPTS)/cover.sh $(COVERMIN) $(SHORT_CHAOS)
 
 ## Measure and explore
-.PHONY: compare bench bench-bystander bench-edge microbench chaos season simulate simulate-people
+.PHONY: compare compare-optimized profile bench bench-bystander bench-edge microbench chaos season simulate simulate-people
 
 compare: build $(TOOLS)/wedsync@$(RELEASED) ## Compare the speed with the latest release's (ARGS="-cases instant,burst")
 	exec go run ./loadtest/bench -binary $(BIN) -before $(TOOLS)/wedsync@$(RELEASED) -only compare $(ARGS)
+
+compare-optimized: deps-go $(TOOLS)/wedsync@$(RELEASED) ## Like compare, with the tree optimized as in a release; this compiles every package again
+	GOFLAGS='-trimpath -pgo=$(PROFILE)' $(SCRIPTS)/build.sh $(BIN)-optimized ./cmd/wedsync
+	exec go run ./loadtest/bench -binary $(BIN)-optimized -before $(TOOLS)/wedsync@$(RELEASED) -only compare $(ARGS)
+
+profile: build ## Renew the CPU profile with which releases are optimized
+	exec go run ./loadtest/bench -binary $(BIN) -only profile -profile $(PROFILE)
 
 $(TOOLS)/wedsync@$(RELEASED):
 	source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \

@@ -67,11 +67,12 @@ var measurements = []measurement{
 	{"quiet", quiet},
 	{"kills", kills},
 	{"compare", compare},
+	{"profile", profile},
 	{"surge", surges},
 }
 
-// slow lists the measurements that take more than ten minutes, need -before or repeat others. They run only if -only names them.
-var slow = []string{"release", "lasting", "backlog", "compare", "surge"}
+// slow lists the measurements that take more than ten minutes, need another flag or repeat others. They run only if -only names them.
+var slow = []string{"release", "lasting", "backlog", "compare", "profile", "surge"}
 
 func measurementNames() string {
 	var names []string
@@ -96,6 +97,7 @@ func run() {
 	var b bench
 	flag.StringVar(&b.binary, "binary", "bin/wedsync", "the wedsync binary to measure")
 	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only compare, edge-rooms, planner, quiet, tail and weddings")
+	flag.StringVar(&b.profile, "profile", "", "the file for a node's CPU profile, for -only profile")
 	flag.IntVar(&b.rooms, "rooms", 1000, "how many channels to open, for -only edge-rooms")
 	flag.IntVar(&b.weddings, "weddings", 200_000, "how many weddings to store, for -only weddings")
 	flag.Float64Var(&b.size, "size", 1, "a factor for the size of the longer measurements, such as agencies, change, deliveries and season")

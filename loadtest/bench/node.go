@@ -25,6 +25,7 @@ type bench struct {
 	env    []string // extra environment for nodes: NAME=value
 
 	before   string  // an earlier binary to compare with
+	profile  string  // the file that -only profile writes
 	cases    string  // of -only compare or surge
 	weddings int     // how many weddings to store
 	rooms    int     // how many channels edge-rooms opens
