@@ -78,8 +78,8 @@ func (p *pace) update(total uint64) uint64 {
 
 // gcRatio returns the GC percentage for the given live heap and allowed garbage, both in bytes. It uses steps
 // of 25, because each change briefly stops the world. If heapGoal leaves no room, the result is minRatio, or up
-// to 300 when allocation is fast.
+// to 150 when allocation is fast.
 func gcRatio(live, garbage uint64) int {
-	room := max(min(garbage, heapGoal-min(live, heapGoal)), min(garbage, 3*live, burstRoom), min(garbage/2, live/4*3))
+	room := max(min(garbage, heapGoal-min(live, heapGoal)), min(garbage, live/2*3, burstRoom), min(garbage/2, live/4*3))
 	return int(min(maxRatio, max(minRatio, room*100/max(live, 1)/25*25))) // #nosec G115 -- at most maxRatio
 }
