@@ -30,7 +30,7 @@ var technical = []string{
 	"actors/keeper/remotesave.go",
 	"edge/api/auth.go",
 	"edge/api/body.go",
-	"edge/api/internal/roster/cache.go",
+	"edge/internal/roster/cache.go",
 	"edge/api/idempotency.go",
 	// Reading mailboxes, whose servers date the mail by their own clocks.
 	"actors/planning/mailbox/",

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
+	service "github.com/wedsync/wedsync/edge/service/deliveries"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -98,14 +98,14 @@ func TestDeliveriesAndAuditSearch(t *testing.T) {
 	}
 	d.waitOutput("\nmore: --after ", "deliveries", "--integration=sim-studiocloud", "--limit=1", "--since=1h")
 	testkit.Eventually(t, "the delivery's attempt", func() (result, bool) { // the tables are written concurrently
-		var traced api.Delivered
+		var traced service.Traced
 		shown := d.run("deliveries", "show", one.ID, "--json")
 		return shown, json.Unmarshal([]byte(shown.out), &traced) == nil && len(traced.Ends) > 0 && len(traced.Attempts) > 0
 	})
 	if out := d.do("deliveries", "show", one.ID); !strings.HasPrefix(out, "delivered") || !strings.Contains(out, "event evt-1") || !strings.Contains(out, " 204 ") {
 		t.Errorf("show:\n%s", out)
 	}
-	var traced api.Delivered
+	var traced service.Traced
 	if d.read(&traced, "deliveries", "show", one.ID); len(traced.Ends) != 1 || len(traced.Attempts) != 1 {
 		t.Errorf("show: %+v", traced)
 	}

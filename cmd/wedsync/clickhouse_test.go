@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 	"github.com/wedsync/wedsync/loadtest/demo"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -168,7 +168,7 @@ func TestReceiptsReachClickHouse(t *testing.T) {
 			t.Fatalf("%s: %+v, %v", status, sent, err)
 		}
 	}
-	var traced api.Delivered
+	var traced deliveries.Traced
 	testkit.Eventually(t, "two receipts", func() (result, bool) {
 		shown := d.run("deliveries", "show", id, "--json") // fails until the attempt is recorded
 		return shown, json.Unmarshal([]byte(shown.out), &traced) == nil && len(traced.Receipts) == 2

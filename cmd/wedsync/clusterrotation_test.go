@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
+	service "github.com/wedsync/wedsync/edge/service/nodes"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -83,7 +83,7 @@ func TestClusterKeyRotatesWithoutDowntime(t *testing.T) {
 		n.ready()
 	}
 	a, b, c := nodes[0], nodes[1], nodes[2]
-	seen := func(by *childNode) (all []api.Member) {
+	seen := func(by *childNode) (all []service.Member) {
 		if err := json.Unmarshal([]byte(by.do("members", "--json")), &all); err != nil {
 			t.Fatal(err)
 		}
@@ -92,9 +92,9 @@ func TestClusterKeyRotatesWithoutDowntime(t *testing.T) {
 		}
 		return all
 	}
-	up := func() ([][]api.Member, bool) {
+	up := func() ([][]service.Member, bool) {
 		all, byB, byC := seen(a), seen(b), seen(c)
-		return [][]api.Member{all, byB, byC}, len(all) == 3 && reflect.DeepEqual(all, byB) && reflect.DeepEqual(all, byC) && !slices.ContainsFunc(all, func(m api.Member) bool {
+		return [][]service.Member{all, byB, byC}, len(all) == 3 && reflect.DeepEqual(all, byB) && reflect.DeepEqual(all, byC) && !slices.ContainsFunc(all, func(m service.Member) bool {
 			return m.State != "up" || m.Log != "leader" && m.Log != "replica"
 		})
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/nodes"
 )
 
 func TestMembers(t *testing.T) {
@@ -21,7 +21,7 @@ func TestMembers(t *testing.T) {
 		strings.Join(strings.Fields(rows[2]), " ") != "n2 core missing 0 offline 17 - - - - clickhouse: not connected since 2026-01-02T03:04:05Z, 7 records wait in the log; log: full" {
 		t.Errorf("%+v", got)
 	}
-	var items []api.Member
+	var items []nodes.Member
 	if got := wedsync(t, "members", "--json", "--addr", node.URL); json.Unmarshal([]byte(got.out), &items) != nil ||
 		len(items) != 2 || items[0].Addresses.Gossip != "10.0.0.1:7946" || len(items[0].Shards) != 2 || items[1].Addresses != nil || items[1].Lag != 17 || !strings.HasSuffix(items[1].Troubles[0], "refused") {
 		t.Errorf("%+v", got)

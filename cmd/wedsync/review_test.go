@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 var backupTime = testnode.RealTime("a restore dates its gap by the real time")
@@ -57,7 +57,7 @@ func TestWeddingsAreReviewedAfterARestore(t *testing.T) {
 	}
 	query := url.Values{"limit": {"2"}}
 	for _, want := range []int{3, 1} {
-		page, text, err := fetchJSON[api.Unreviewed](t.Context(), c, http.MethodGet, "/api/review", query, nil)
+		page, text, err := fetchJSON[weddings.Unreviewed](t.Context(), c, http.MethodGet, "/api/review", query, nil)
 		if query.Set("after", page.Next); err != nil || page.Count != want || len(page.Items) != min(want, 2) || (page.Next == "") != (want == 1) {
 			t.Errorf("with %d weddings left, the page is %s: %v", want, text, err)
 		}

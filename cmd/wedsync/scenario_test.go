@@ -17,8 +17,8 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/simulate"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/export"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -328,7 +328,7 @@ func TestManyDeadLettersAreReplayedByCommand(t *testing.T) {
 	if out := d.do("dead", "replay", "--all", "--integration=sim-studiocloud", "--since=1h", "--dry-run"); !strings.Contains(out, "http_422") || !strings.HasSuffix(out, "3 would be replayed\n") {
 		t.Errorf("a dry run: %s", out)
 	}
-	var found struct{ Items []api.ReplayedOne }
+	var found struct{ Items []deliveries.ReplayedOne }
 	if d.read(&found, "dead", "replay", "--all"); len(found.Items) != 3 || found.Items[0].Problem != "" {
 		t.Errorf("replayed: %+v", found)
 	}

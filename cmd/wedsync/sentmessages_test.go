@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -28,7 +28,7 @@ func TestADeliveryShowsItsMessageToThoseWhoMayReadTheWedding(t *testing.T) {
 	}
 	wantRecipients("('max@example.com') ('rosa@example.com')")
 	id := regexp.MustCompile(`dlv_\w+`).FindString(rows("SELECT delivery_id FROM messages WHERE recipient = 'rosa@example.com'"))
-	var delivery api.Delivered
+	var delivery deliveries.Traced
 	testkit.Eventually(t, "the delivery's outcome and its attempt", func() (string, bool) {
 		got := o.send("", "GET", "/api/deliveries/"+id, "")
 		return got, json.Unmarshal([]byte(got), &delivery) == nil && len(delivery.Ends) > 0 && len(delivery.Messages) > 0

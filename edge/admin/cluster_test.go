@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
@@ -17,11 +18,9 @@ type nodes []cluster.Member
 
 func (n nodes) View() *cluster.View { return cluster.NewView(n...) }
 
-type log = api.History
-
 // replicatedLog is an event log that reports a fixed list of replicas.
 type replicatedLog struct {
-	log
+	*journal.Journal
 	peers   []nodehealth.CoreNode
 	removed string
 }
@@ -48,7 +47,7 @@ func TestNodesPageDrainsAndRemovesNodes(t *testing.T) {
 	}}
 	drained := false
 	n := start(t, func(c *api.Config) {
-		held.log, c.History = c.History, held
+		held.Journal, c.Log = c.Log.(*journal.Journal), held
 		c.Members = nodes{
 			{Name: "n1", Roles: core, State: cluster.Up, Addr: "a:1", Incarnation: 1000, Version: "1.2.3", Endpoints: cluster.Endpoints{HTTP: "a:80"}},
 			{Name: "n2", Roles: cluster.Core, State: cluster.Up, Addr: "b:1", Incarnation: 1000},
@@ -100,6 +99,6 @@ func TestSingleNodeCannotBeDrained(t *testing.T) {
 func TestNodesPageReportsLostQuorum(t *testing.T) {
 	t.Parallel()
 	held := &replicatedLog{peers: []nodehealth.CoreNode{{Name: "n1", Copy: true, Online: true}, {Name: "n2", Copy: true}, {Name: "n3", Copy: true}}}
-	n := start(t, func(c *api.Config) { held.log, c.History = c.History, held })
+	n := start(t, func(c *api.Config) { held.Journal, c.Log = c.Log.(*journal.Journal), held })
 	n.signedIn(t, adminKey).get("/admin/cluster").shows(t, "Nothing can be stored</strong>: ", "n2 and n3")
 }

@@ -33,7 +33,9 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/service/channels"
 	"github.com/wedsync/wedsync/edge/ws"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -151,16 +153,15 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 	cfg := api.Config{
 		People: n.people,
 		Portal: api.PortalConfig{Guests: sessions, Calendars: calendars{ended: &atomic.Int32{}}},
-		Keys:   n.keys, Answers: buckets["answers"], Publisher: n.ingest, History: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
-		Dead: n.journal, Integrations: n.registry, Controls: n.registry, Mappings: n.registry, Engine: engine, Actors: engine.Actors, Auditor: n, Node: "n1",
-		Weddings: engine.Weddings(),
-		Clients:  func() api.Clients { return clients },
+		Keys:   n.keys, Answers: buckets["answers"], Publisher: n.ingest, Log: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
+		Registry: n.registry, Engine: engine, Actors: engine.Actors, Auditor: n, Node: "n1",
+		Weddings: engine.Weddings(), Contacts: engine.Contacts(),
+		Clients: func() channels.Clients { return clients },
 	}
 	for _, c := range change {
 		c(&cfg)
 	}
-	a, err := api.New(cfg)
-	must(t, err)
+	a := apitest.New(cfg)
 	n.admin, err = admin.New(admin.Config{API: a, Sessions: sessions, People: n.people, Node: "n1", Version: "1.2.3", Logger: zerolog.Nop()})
 	must(t, err)
 	srv, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{a.Mount, n.admin.Mount, clients.Mount}, WebSocket: clients, Logger: zerolog.Nop()})
@@ -338,6 +339,10 @@ type calendars struct {
 	api.Calendars
 	ended *atomic.Int32 // counts the revocations
 }
+
+func (calendars) Channels(context.Context, map[string]string) ([]string, error) { return nil, nil }
+
+func (calendars) SetChannels(context.Context, map[string]string, []string, string) error { return nil }
 
 func (c calendars) End(context.Context, map[string]string) error {
 	c.ended.Add(1)

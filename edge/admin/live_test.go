@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
@@ -253,14 +254,14 @@ func TestManyIntegrationsArePaged(t *testing.T) {
 }
 
 // failing is an event log whose CoreNodes method panics.
-type failing struct{ log }
+type failing struct{ *journal.Journal }
 
 func (failing) CoreNodes(context.Context) ([]nodehealth.CoreNode, error) { panic("no peers") }
 
 // Live views are rendered outside request goroutines, so net/http does not recover their panics.
 func TestLivePageRecoversFromPanic(t *testing.T) {
 	t.Parallel()
-	n := start(t, func(c *api.Config) { c.History = failing{c.History} })
+	n := start(t, func(c *api.Config) { c.Log = failing{c.Log.(*journal.Journal)} })
 	ctx := timeout(t)
 	b := n.signedIn(t, adminKey)
 	b.listen(ctx, "/admin/cluster/live").next("trouble", "could not be updated")

@@ -45,6 +45,10 @@ func (s fakeAnalytics) Receipts(context.Context, string) ([]analytics.ReceiptRow
 	return nil, s.err
 }
 
+func (fakeAnalytics) Messages(context.Context, string) ([]analytics.MessageRow, error) {
+	return nil, nil
+}
+
 func (s fakeAnalytics) SLO(_ context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
 	r := s.report
 	r.By = q.By

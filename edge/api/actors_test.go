@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
@@ -24,7 +25,7 @@ func TestListActors(t *testing.T) {
 			{Name: "n2", Roles: cluster.Core, State: cluster.Draining},
 			{Name: "e1", Roles: cluster.Edge, State: cluster.Up},
 		}
-		c.History = manyHeld{c.History, 8, []nodehealth.CoreNode{{Name: "n1"}, {Name: "lost"}}, errors.New("the log has no leader")}
+		c.Log = manyHeld{c.Log.(*journal.Journal), 8, []nodehealth.CoreNode{{Name: "n1"}, {Name: "lost"}}, errors.New("the log has no leader")}
 		c.Actors = func(_ context.Context, nodes []string, q observer.ActorQuery) observer.ActorList { // echoes its arguments
 			query, _ := json.Marshal(q)
 			return observer.ActorList{Items: []observer.ActorStatus{{ID: fmt.Sprintf("%v %s", nodes, query)}}}

@@ -17,12 +17,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/participants"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -32,8 +32,8 @@ func startErasingDesk(t *testing.T, vendor string) *plannerDesk {
 	t.Helper()
 	d := &plannerDesk{t: t, vendors: simulators(t)}
 	d.node = start(t, func(cfg *api.Config) {
-		log, _ := cfg.History.(*journal.Journal)
-		reg, _ := cfg.Integrations.(*registry.Registry)
+		log, _ := cfg.Log.(*journal.Journal)
+		reg := cfg.Registry
 		sender := delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})
 		t.Cleanup(sender.Close)
 		system, err := actors.New(actors.Config{Node: "n1", Journal: log, Registry: reg, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(), Direct: true})
@@ -44,7 +44,8 @@ func startErasingDesk(t *testing.T, vendor string) *plannerDesk {
 			held, wanted := system.Ready()
 			return held, wanted > 0 && held == wanted
 		})
-		cfg.Engine, cfg.Portal.Accounts, d.weddings = system, []string{"account"}, system.Weddings()
+		cfg.Engine, cfg.Weddings, cfg.Contacts = system, system.Weddings(), system.Contacts()
+		cfg.Portal.Accounts, d.weddings = []string{"account"}, system.Weddings()
 	})
 	d.connect(t, d.vendors.Lookup(vendor), "account", "office:news", nil)
 	return d
@@ -111,7 +112,7 @@ func (d *plannerDesk) followAddress(vendor string, reach contract.Reach, id, add
 	}](t, d.act("POST", "people/erase", person)).Left; left.Weddings+left.Deliveries > 0 {
 		t.Errorf("erasing %s leaves %+v", address, left)
 	}
-	after := fmt.Sprint(into[api.Recipients](t, d.act("GET", "weddings/w"+id+"/recipients", "")).Items)
+	after := fmt.Sprint(into[participants.Recipients](t, d.act("GET", "weddings/w"+id+"/recipients", "")).Items)
 	if !ownIntegration { // the contact is gone, so a new one shows whether the mark is
 		after += fmt.Sprint(into[contacts.Contact](t, d.act("POST", "contacts", `{"owner":{"supplierId":"new-`+id+`"},"addresses":[{"address":`+string(quoted)+`}]}`)))
 	}

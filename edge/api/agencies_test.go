@@ -15,9 +15,11 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/runsheets"
+	"github.com/wedsync/wedsync/edge/service/settings"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // twoAgencies starts a node on which the agencies alpha and beta each have one resource of every kind. The supplier kim works
@@ -26,7 +28,7 @@ func twoAgencies(t *testing.T) (n *node, keys map[string]string, spare string) {
 	t.Helper()
 	n, keys = start(t, withWeddings(t, true)), map[string]string{}
 	for i, agency := range []string{"alpha", "beta"} {
-		into[api.Agency](t, n.do(t, "PATCH", "/api/agencies/"+agency, `{"name":"Agency `+agency+`"}`))
+		into[settings.Agency](t, n.do(t, "PATCH", "/api/agencies/"+agency, `{"name":"Agency `+agency+`"}`))
 		spec := access.Key{Name: agency, Scopes: everyScope(), Owner: event.AgencyOwner(agency)}
 		keys[agency], _ = n.key(t, spec)
 		if _, id := n.key(t, spec); i == 0 {
@@ -42,9 +44,9 @@ func twoAgencies(t *testing.T) (n *node, keys map[string]string, spare string) {
 		into[wedding.View](t, n.do(t, "PUT", "/api/weddings/"+day+"/agency", `{"agency":"`+agency+`"}`))
 		n.join(t, day, "kim", `{"name":"Kim"}`)
 		n.patch(t, day, fmt.Sprintf(`{"couple":"Ada & %s","start":%q}`, agency, time.Now().UTC().AddDate(0, 0, 1).Format(time.DateOnly)), own...)
-		into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/"+day+"/participants/"+agency, `{"owner":{"supplierId":"1"}}`, own...))
+		into[participants.Participant](t, n.do(t, "PUT", "/api/weddings/"+day+"/participants/"+agency, `{"owner":{"supplierId":"1"}}`, own...))
 		for _, item := range []string{"set-up", "pack-up"} {
-			into[api.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+day+"/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+agency+`"]}`, own...))
+			into[runsheets.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+day+"/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+agency+`"]}`, own...))
 		}
 		into[contacts.Contact](t, n.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"1"},"name":"`+agency+`"}`, own...))
 		n.engine.healths = append(n.engine.healths, event.Health{Integration: agency + "-crm", State: event.Healthy})
@@ -175,7 +177,7 @@ func TestAnAgencyHasItsOwnIDs(t *testing.T) {
 		`{"owner":{"supplierId":"stranger"}}`:      "agency.alpha.stranger",
 		`{"owner":{"supplierId":"agency.beta.1"}}`: "agency.alpha.agency.beta.1",
 	} {
-		if p := into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/8/participants/x", body, as(keys["alpha"])...)); p.Owner["supplierId"] != want {
+		if p := into[participants.Participant](t, n.do(t, "PUT", "/api/weddings/8/participants/x", body, as(keys["alpha"])...)); p.Owner["supplierId"] != want {
 			t.Errorf("%s adds %v, want %s", body, p.Owner, want)
 		}
 	}
@@ -218,7 +220,7 @@ func TestAnAgencysIDsOutlastTheProducts(t *testing.T) {
 	n.patch(t, "42", `{"couple":"Her own","start":"2031-06-12"}`, alpha...)
 	wantSupplier := func(path, want string) {
 		t.Helper()
-		if p := into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/"+path, `{"name":"Flora"}`, alpha...)); p.Owner["supplierId"] != want {
+		if p := into[participants.Participant](t, n.do(t, "PUT", "/api/weddings/"+path, `{"name":"Flora"}`, alpha...)); p.Owner["supplierId"] != want {
 			t.Errorf("%s is %v, want %s", path, p.Owner, want)
 		}
 	}
@@ -248,7 +250,7 @@ func TestADoubleBookingDoesNotNameAnotherAgencysCouple(t *testing.T) {
 		}
 	}
 	w := n.patch(t, "beta-day?dryRun=true", `{"guestCount":3}`, as(keys["beta"])...)
-	if len(w.Clashes) != 1 || w.Clashes[0] != (api.WeddingClash{Participant: "kim", Date: w.Start}) {
+	if len(w.Clashes) != 1 || w.Clashes[0] != (weddings.WeddingClash{Participant: "kim", Date: w.Start}) {
 		t.Errorf("the clashes are %+v", w.Clashes)
 	}
 }

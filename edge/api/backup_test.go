@@ -76,7 +76,7 @@ func (failing) Backup(_ context.Context, _ bool, create func(string) (io.Writer,
 
 func TestBackupThatFails(t *testing.T) {
 	t.Parallel()
-	n := start(t, func(c *api.Config) { c.History = failing{c.History.(*journal.Journal)} })
+	n := start(t, func(c *api.Config) { c.Log = failing{c.Log.(*journal.Journal)} })
 	files, last := parts(t, n.do(t, "GET", "/api/log/backup", ""))
 	var p problem.Problem
 	if json.Unmarshal(files["problem.json"], &p) != nil || last != "problem.json" || p.Code != problem.LogUnavailable || string(files["EV.snapshot"]) != "x" {

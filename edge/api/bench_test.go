@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
@@ -37,11 +38,9 @@ func BenchmarkPublishHandler(b *testing.B) {
 	in, err := ingest.New(ingest.Config{Log: nowhere{}})
 	must(b, err)
 	n := start(b, nil)
-	a, err := api.New(api.Config{
-		Keys: n.keys, Answers: n.answers, Publisher: in, History: n.journal, Members: cluster.NewSolo("n1"), Drain: drained, Dead: n.journal, Integrations: n.registry, Controls: n.registry,
-		Mappings: n.registry, Engine: n.engine, Auditor: n,
+	a := apitest.New(api.Config{
+		Keys: n.keys, Answers: n.answers, Publisher: in, Log: n.journal, Members: cluster.NewSolo("n1"), Drain: drained, Registry: n.registry, Engine: n.engine, Auditor: n,
 	})
-	must(b, err)
 	mux := http.NewServeMux()
 	a.Mount(mux)
 	r := httptest.NewRequest(http.MethodPost, publishPath, http.NoBody)

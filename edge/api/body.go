@@ -18,12 +18,12 @@ const bodyTimeout = 5 * time.Second
 
 // prepareBody reads an operation's body and strips any byte-order mark. It returns a problem if the body is
 // not UTF-8, because text in a legacy encoding would be stored with the wrong characters.
-func prepareBody(w http.ResponseWriter, r *http.Request, op *huma.Operation) error {
-	if op.RequestBody == nil || r.Body == nil {
+func prepareBody(w http.ResponseWriter, r *http.Request, operation *huma.Operation) error {
+	if operation.RequestBody == nil || r.Body == nil {
 		return nil
 	}
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // on error, the server's timeout applies
-	raw, err := problem.ReadBody(w, r, op.MaxBodyBytes)
+	raw, err := problem.ReadBody(w, r, operation.MaxBodyBytes)
 	if err != nil {
 		return err
 	}

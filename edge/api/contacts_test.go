@@ -20,8 +20,8 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/client"
-	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -65,7 +65,7 @@ func (d *plannerDesk) wantAddresses(id, want string) {
 
 func (d *plannerDesk) row(id, participant string) messaging.Row {
 	d.t.Helper()
-	rows := into[api.Recipients](d.t, d.act("GET", "weddings/"+id+"/recipients", "")).Items
+	rows := into[participants.Recipients](d.t, d.act("GET", "weddings/"+id+"/recipients", "")).Items
 	return rows[slices.IndexFunc(rows, func(r messaging.Row) bool { return r.ID == participant })]
 }
 
@@ -187,7 +187,7 @@ func TestPlannerCallsTheCorrectedNumber(t *testing.T) {
 	d.join(t, "later", "b7", `{"mobile":"`+wrong+`","phone":"`+wrong+`"}`) // the product still has the wrong number
 	d.wantAddresses("b7", "sms:"+right)
 	for id, want := range map[string]string{"c1": right, "national": right, "none": right, "later": right, "office": phones["office"]} {
-		listed := into[list[resource.Participant]](t, d.act("GET", "weddings/"+id+"/participants", "")).Items[0]
+		listed := into[list[participants.Participant]](t, d.act("GET", "weddings/"+id+"/participants", "")).Items[0]
 		if got := d.row(id, "b7").Phone; got != want || id != "none" && listed.Phone != want {
 			t.Errorf("%s: the planner calls %q, and the participant has %q; want %q", id, got, listed.Phone, want)
 		}

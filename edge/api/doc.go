@@ -19,9 +19,8 @@
 //
 // # Handlers
 //
-// Publishing is on the hot path, so it uses plain handlers. All other operations go through huma, which
-// validates input against the OpenAPI document. Every change is audited under the name of the caller's key.
-// [Local] exposes the same operations to the admin page and the portal, without HTTP.
+// The packages in edge/service declare the operations (see package op), and this package serves them through huma, which
+// validates input against the OpenAPI document. Publishing is on the hot path, so it has plain handlers here.
 //
 // No goroutine that the package starts outlives a request.
 package api

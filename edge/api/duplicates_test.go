@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 func TestAnAgencyIsWarnedOnlyOfItsOwnTwins(t *testing.T) {
@@ -18,7 +18,7 @@ func TestAnAgencyIsWarnedOnlyOfItsOwnTwins(t *testing.T) {
 	n.patch(t, "second", couple, alpha...)
 	n.patch(t, "only", couple, beta...)
 
-	twins := into[struct{ Items []api.Twin }](t, n.do(t, "GET", "/api/weddings/second/twins", "", alpha...)).Items
+	twins := into[struct{ Items []weddings.Twin }](t, n.do(t, "GET", "/api/weddings/second/twins", "", alpha...)).Items
 	if len(twins) != 1 || twins[0].ID != "agency.alpha.first" {
 		t.Errorf("the twins are %+v", twins)
 	}

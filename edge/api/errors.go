@@ -2,123 +2,13 @@ package api
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"net/http"
-	"strings"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/actors/delivery"
-	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/keeper"
-	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/journal/layout"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
-
-// problemOf converts a backend error to the problem that the caller sees.
-func problemOf(err error) *problem.Problem {
-	var invalid *registry.InvalidError
-	var channel *event.ChannelError
-	var field *event.FieldError
-	var settings *contract.SettingsError
-	var limit *event.OwnerLimitError
-	var overload *event.OverloadError
-	var full *layout.FullError
-	switch {
-	case errors.As(err, &overload):
-		return problem.New(problem.LogUnavailable, "%v", overload).After(overload.RetryAfter).Because(err)
-	case errors.As(err, &limit):
-		return problem.New(problem.OwnerLimited, "%v", limit).Because(err)
-	case errors.As(err, &invalid):
-		return invalidProblem(invalid)
-	case errors.As(err, &settings):
-		return withFields(problem.New(problem.IntegrationBroken, "some %s settings or secrets are missing or invalid", settings.Vendor), fieldsOf(settings)...)
-	case errors.As(err, &field):
-		p := problem.New(problem.FieldInvalid, "%v", field)
-		if field.Field != "" {
-			p.Errors = []problem.Field{fieldOf(field)}
-		}
-		return p
-	case errors.As(err, &channel):
-		if strings.ContainsAny(channel.Name, "*{}") {
-			return problem.New(problem.ChannelWildcard, "%q contains wildcards; use the channel's full name", channel.Name)
-		}
-		return problem.New(problem.ChannelInvalid, "%v", channel)
-	case errors.Is(err, routing.ErrUnknown):
-		return problem.New(problem.IntegrationUnknown, "there is no such integration").Because(err)
-	case errors.Is(err, delivery.ErrNoLeaseholder):
-		return problem.New(problem.EngineUnavailable, "no reachable node owns the integration right now; try again").After(time.Second).Because(err)
-	case errors.Is(err, registry.ErrChanged), errors.Is(err, facts.ErrChanged):
-		return problem.New(problem.PreconditionFailed, "another request has just changed this resource; fetch it again and retry").Because(err)
-	case errors.Is(err, registry.ErrConflict), errors.Is(err, journal.ErrConflict):
-		return problem.New(problem.Conflict, "another request changed this resource; fetch it again and retry").Because(err)
-	case errors.Is(err, registry.ErrSeal):
-		return problem.New(problem.SecretsUnreadable, "this node's master key cannot decrypt the stored secrets; start the node with the key that encrypted them, or delete the integration").Because(err)
-	case errors.Is(err, registry.ErrClosed), errors.Is(err, access.ErrClosed), errors.Is(err, journal.ErrClosed):
-		return problem.New(problem.ShuttingDown, "the node is shutting down").After(5 * time.Second).Because(err)
-	case errors.As(err, &full):
-		return problem.New(problem.LogFull, "the log is full: %v", full).After(30 * time.Second).Because(err)
-	case errors.Is(err, journal.ErrFull):
-		return problem.New(problem.LogFull, "the log is full").After(30 * time.Second).Because(err)
-	case errors.Is(err, journal.ErrDamaged):
-		return problem.New(problem.LogUnavailable, "%v", err).After(30 * time.Second).Because(err)
-	case errors.Is(err, keeper.ErrOutcomeUnknown):
-		return problem.New(problem.LogUnavailable, "the change was interrupted, and may or may not have been saved; check the wedding before you try again").After(time.Second).Because(err)
-	case errors.Is(err, journal.ErrUnavailable), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return problem.New(problem.LogUnavailable, "the log did not respond in time; the operation may still have succeeded").After(time.Second).Because(err)
-	}
-	return problem.Of(err)
-}
-
-// withFields adds invalid fields to p, and returns it.
-func withFields(p *problem.Problem, fields ...problem.Field) *problem.Problem {
-	p.Errors = append(p.Errors, fields...)
-	return p
-}
-
-func fieldOf(e *event.FieldError) problem.Field {
-	return problem.Field{Field: e.Field, Reason: e.Reason}
-}
-
-// invalidProblem converts a validation error to a problem that lists the invalid fields.
-func invalidProblem(invalid *registry.InvalidError) *problem.Problem {
-	code := problem.IntegrationInvalid
-	if invalid.What == "mapping" {
-		code = problem.MappingInvalid
-	}
-	p := problem.New(code, "%v", invalid.Err)
-	if expression, ok := errors.AsType[*registry.ExpressionError](invalid); ok {
-		p.Detail = "the mapping has an invalid expression"
-		p.Errors = []problem.Field{{
-			Field: expression.Field, Reason: expression.At.Error(), Line: expression.At.Line, Column: expression.At.Column, Text: expression.At.Text,
-		}}
-	}
-	if field, ok := errors.AsType[*event.FieldError](invalid); ok {
-		p.Errors = []problem.Field{fieldOf(field)}
-	}
-	if settings, ok := errors.AsType[*contract.SettingsError](invalid); ok {
-		p.Detail = "some " + settings.Vendor + " settings or secrets are missing or invalid"
-		p.Errors = fieldsOf(settings)
-	}
-	return p
-}
-
-func fieldsOf(e *contract.SettingsError) []problem.Field {
-	fields := make([]problem.Field, len(e.Problems))
-	for i, f := range e.Problems {
-		fields[i] = problem.Field{Field: f.Field, Reason: f.Reason}
-	}
-	return fields
-}
 
 // transform runs on every huma response and converts huma's own errors to problems. It drops the invalid
 // value that huma quotes, because the value may be a secret.

@@ -14,7 +14,10 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 // maxPublished limits the events in one request, counting each event once per channel.
@@ -33,29 +36,23 @@ type newEvents struct {
 
 // publishedEvent says where an event was stored.
 type publishedEvent struct {
-	ID       string   `json:"id"`
-	Channels []place  `json:"channels" nullable:"false" doc:"In the same order as in the request."`
-	Warnings []string `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
-	*Settlement
-}
-
-type place struct {
-	Channel   string `json:"channel"`
-	Seq       uint64 `json:"seq"`
-	Duplicate bool   `json:"duplicate,omitempty" doc:"True if the channel already had an event with this id."`
+	ID       string             `json:"id"`
+	Channels []deliveries.Place `json:"channels" nullable:"false" doc:"In the same order as in the request."`
+	Warnings []string           `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
+	*deliveries.Settlement
 }
 
 // publishResult is the result for one event in a list.
 type publishResult struct {
-	ID       string           `json:"id,omitempty"`
-	Channels []place          `json:"channels,omitempty" doc:"Where the event was stored."`
-	Warnings []string         `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
-	Error    *problem.Problem `json:"error,omitempty" doc:"Why the event was not stored. If retryAfter is set, publish the event again, with the same id if it has one."`
+	ID       string             `json:"id,omitempty"`
+	Channels []deliveries.Place `json:"channels,omitempty" doc:"Where the event was stored."`
+	Warnings []string           `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
+	Error    *problem.Problem   `json:"error,omitempty" doc:"Why the event was not stored. If retryAfter is set, publish the event again, with the same id if it has one."`
 }
 
 type publishResults struct {
 	Items []publishResult `json:"items" nullable:"false" doc:"One result per event, in request order."`
-	*Settlement
+	*deliveries.Settlement
 }
 
 // publishEvents handles POST /api/events. The body is one event for several channels, or a list of such events.
@@ -93,7 +90,7 @@ func (a *API) publishAll(who *access.Caller, w http.ResponseWriter, r *http.Requ
 	if one.Events == nil {
 		placed, err := a.publishBroadcast(who, r, &one.newEvent)
 		if err == nil {
-			placed.Settlement = a.progressOf(r.Context(), who, placed.Channels, wait)
+			placed.Settlement = a.Deliveries.ProgressOf(r.Context(), who, placed.Channels, wait)
 		}
 		return statusOf(placed.Channels), &placed, err
 	}
@@ -104,11 +101,11 @@ func (a *API) publishAll(who *access.Caller, w http.ResponseWriter, r *http.Requ
 	if err != nil {
 		return 0, nil, err
 	}
-	var places []place
+	var places []deliveries.Place
 	for _, item := range items {
 		places = append(places, item.Channels...)
 	}
-	return listStatus(w, items), &publishResults{items, a.progressOf(r.Context(), who, places, wait)}, nil
+	return listStatus(w, items), &publishResults{items, a.Deliveries.ProgressOf(r.Context(), who, places, wait)}, nil
 }
 
 // publishBroadcast publishes one event. If the event is rejected, the request fails.
@@ -144,7 +141,7 @@ func (a *API) publishList(who *access.Caller, r *http.Request, events []json.Raw
 		}
 		count += max(len(b.Channels), 1)
 		if err != nil {
-			items[i] = publishResult{ID: b.ID, Error: problemOf(err)}
+			items[i] = publishResult{ID: b.ID, Error: op.ProblemOf(err)}
 			continue
 		}
 		drafts, of = append(drafts, draft), append(of, i)
@@ -175,7 +172,7 @@ func (a *API) broadcastOf(who *access.Caller, r *http.Request, b *newEvent, inde
 		return ingest.Broadcast{}, problem.New(problem.FieldInvalid, "payload is missing")
 	}
 	for _, channel := range b.Channels {
-		if err := reachChannel(who, channel); err != nil {
+		if err := visible.ReachChannel(who, channel); err != nil {
 			return ingest.Broadcast{}, err
 		}
 	}
@@ -192,17 +189,17 @@ func repeatedID(who *access.Caller, key string, index int, b *newEvent) string {
 	return uuid.NewSHA1(uuid.NameSpaceURL, fmt.Appendf(nil, "%s\x00%s\x00%d\x00%s\x00%s", who.Actor(), key, index, b.Type, b.Payload)).String()
 }
 
-func placesOf(channels []string, receipts []ingest.Receipt) []place {
-	places := make([]place, len(receipts))
+func placesOf(channels []string, receipts []ingest.Receipt) []deliveries.Place {
+	places := make([]deliveries.Place, len(receipts))
 	for i, r := range receipts {
-		places[i] = place{channels[i], r.Seq, r.Duplicate}
+		places[i] = deliveries.Place{channels[i], r.Seq, r.Duplicate}
 	}
 	return places
 }
 
 // statusOf returns 200 if the event was a duplicate on every channel, and 202 otherwise.
-func statusOf(places []place) int {
-	if slices.ContainsFunc(places, func(p place) bool { return !p.Duplicate }) {
+func statusOf(places []deliveries.Place) int {
+	if slices.ContainsFunc(places, func(p deliveries.Place) bool { return !p.Duplicate }) {
 		return http.StatusAccepted
 	}
 	return http.StatusOK

@@ -160,7 +160,7 @@ func TestRetryCompletesAPartialPublish(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			n := start(t, func(c *api.Config) {
-				log, _ := c.History.(*journal.Journal)
+				log, _ := c.Log.(*journal.Journal)
 				in, err := ingest.New(ingest.Config{Log: &faulty{Journal: log}})
 				must(t, err)
 				c.Publisher = in

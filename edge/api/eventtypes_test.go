@@ -18,7 +18,7 @@ func TestEventTypes(t *testing.T) {
 	t.Parallel()
 	var types *eventtypes.Catalogue
 	n := start(t, func(c *api.Config) {
-		log, _ := c.History.(*journal.Journal)
+		log, _ := c.Log.(*journal.Journal)
 		config, err := log.KV(t.Context(), "config")
 		must(t, err)
 		types, err = eventtypes.Open(t.Context(), config, nil, zerolog.Nop())

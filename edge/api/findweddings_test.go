@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -16,7 +16,7 @@ func (n *node) weddings(t *testing.T, query string, header ...string) string {
 	t.Helper()
 	var ids []string
 	for after := ""; ; {
-		p := into[list[api.Wedding]](t, n.do(t, "GET", "/api/weddings?limit=1&after="+after+"&"+query, "", header...))
+		p := into[list[weddings.FoundWedding]](t, n.do(t, "GET", "/api/weddings?limit=1&after="+after+"&"+query, "", header...))
 		for _, w := range p.Items {
 			ids = append(ids, w.ID)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -25,11 +26,9 @@ func FuzzPublish(f *testing.F) {
 	}
 	n := start(f, nil)
 	c := &collector{}
-	a, err := api.New(api.Config{
-		Keys: n.keys, Answers: n.answers, Publisher: c, History: n.journal, Members: cluster.NewSolo("n1"), Drain: drained, Dead: n.journal, Integrations: n.registry, Controls: n.registry,
-		Mappings: n.registry, Engine: n.engine, Auditor: n,
+	a := apitest.New(api.Config{
+		Keys: n.keys, Answers: n.answers, Publisher: c, Log: n.journal, Members: cluster.NewSolo("n1"), Drain: drained, Registry: n.registry, Engine: n.engine, Auditor: n,
 	})
-	must(f, err)
 	mux := http.NewServeMux()
 	a.Mount(mux)
 	f.Fuzz(func(t *testing.T, body []byte) {
@@ -62,6 +61,8 @@ func FuzzPublish(f *testing.F) {
 type collector struct{ drafts []ingest.Draft }
 
 func (c *collector) Prepare(ingest.Draft) (*event.Event, error) { return &event.Event{}, nil }
+
+func (c *collector) Throttle(string, int) error { return nil }
 
 func (c *collector) Publish(_ context.Context, d ingest.Draft) (ingest.Receipt, error) {
 	if event.CheckType(d.Type) != nil {

@@ -25,6 +25,8 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/actors/pipeline/resend"
+	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/actors/planning/mailbox"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics"
@@ -40,6 +42,7 @@ import (
 	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/channels"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -90,6 +93,16 @@ func (n *node) Find(_ context.Context, _ *event.DataSubject, _ bool, found func(
 	}
 	return 1, nil
 }
+
+// FindAccess finds nothing.
+func (n *node) FindAccess(context.Context, *event.DataSubject, bool, func([]byte)) (int, error) {
+	return 0, nil
+}
+
+// Channels knows no earlier link.
+func (n *node) Channels(context.Context, map[string]string) ([]string, error) { return nil, nil }
+
+func (n *node) SetChannels(context.Context, map[string]string, []string, string) error { return nil }
 
 // Disconnect does nothing, because no client is connected.
 func (n *node) Disconnect(context.Context, string, bool) (int, error) { return 0, nil }
@@ -192,6 +205,12 @@ func (e *engine) Test(_ context.Context, id, eventType string) (event.Attempt, e
 	}
 	return event.Attempt{Number: 1, Status: 200, Verdict: "delivered"}, e.tell("test", id)
 }
+
+func (e *engine) TestMailbox(context.Context, string) (mailbox.RoundTrip, error) {
+	return mailbox.RoundTrip{}, contract.ErrUntestable
+}
+
+func (e *engine) Explain(context.Context, []*status.Progress) {}
 
 func (e *engine) Tell(_ context.Context, entry *registry.Entry, _ event.Event) (event.Attempt, error) {
 	return event.Attempt{Number: 1, Status: 250, Verdict: "delivered"}, e.tell("tell", string(entry.Integration.Settings))
@@ -350,6 +369,13 @@ func (s *numbers) Receipts(context.Context, string) ([]analytics.ReceiptRow, err
 	return s.receipts, s.err
 }
 
+func (s *numbers) Messages(context.Context, string) ([]analytics.MessageRow, error) {
+	return nil, s.err
+}
+func (s *numbers) EraseAgency(context.Context, string) error                      { return s.err }
+func (s *numbers) RefreshWeddings(context.Context) error                          { return s.err }
+func (s *numbers) RecopyWeddings(context.Context, analytics.WeddingChanges) error { return s.err }
+
 func must(tb testing.TB, err error) {
 	tb.Helper()
 	if err != nil {
@@ -392,8 +418,7 @@ func start(tb testing.TB, change func(*api.Config)) *node {
 	cfg := api.Config{
 		Portal: api.PortalConfig{Guests: sessions, Calendars: n},
 		People: &access.People{Sessions: sessions, Codes: n.answers},
-		Keys:   n.keys, Answers: n.answers, Now: func() time.Time { return n.now() }, Publisher: in, History: n.journal, Members: cluster.NewSolo("n1"), Drain: drained, Dead: n.journal, Integrations: n.registry, Controls: n.registry,
-		Mappings: n.registry, Engine: n.engine, Clients: func() api.Clients { return n }, Auditor: n, Node: "n1", Version: "1.2.3",
+		Keys:   n.keys, Answers: n.answers, Now: func() time.Time { return n.now() }, Publisher: in, Log: n.journal, Members: cluster.NewSolo("n1"), Drain: drained, Registry: n.registry, Engine: n.engine, Clients: func() channels.Clients { return n }, Auditor: n, Node: "n1", Version: "1.2.3",
 		Analytics: func() api.Analytics {
 			if n.numbers.missing {
 				return nil
@@ -404,8 +429,15 @@ func start(tb testing.TB, change func(*api.Config)) *node {
 	if change != nil {
 		change(&cfg)
 	}
-	n.api, err = api.New(cfg)
-	must(tb, err)
+	if cfg.Weddings == nil {
+		own := api.Config{Log: n.journal}
+		withWeddings(tb, false)(&own)
+		cfg.Weddings = own.Weddings
+	}
+	if cfg.Contacts == nil {
+		cfg.Contacts = contacts.New(n.registry, cfg.Weddings)
+	}
+	n.api = apitest.New(cfg)
 	srv, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{n.api.Mount}, Logger: zerolog.New(zerolog.SyncWriter(n.out))})
 	must(tb, err)
 	addr, err := srv.Start(tb.Context())

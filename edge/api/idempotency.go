@@ -21,6 +21,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -31,12 +32,7 @@ import (
 const (
 	idempotencyHeader = "Idempotency-Key"
 	replayedHeader    = "Idempotent-Replayed"
-	// shownOnce is the Metadata key for an operation whose response contains a secret and is never stored.
-	shownOnce = "shown-once"
-	// changesNothing is the Metadata key for a POST operation that only reads.
-	changesNothing = "changes-nothing"
 
-	answersFor     = 24 * time.Hour
 	keepTimeout    = 20 * time.Second // longer than the log's own write timeout
 	forgetTimeout  = 2 * time.Second  // short, because the request has already failed
 	abandonedAfter = time.Minute      // longer than any write, so its handler must have died
@@ -51,6 +47,7 @@ type Answers interface {
 	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 	Delete(ctx context.Context, key string) error
+	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
 }
 
 var _ Answers = (*buckets.Bucket)(nil)
@@ -83,11 +80,6 @@ func idempotencyKey(r *http.Request) (key string, given bool) {
 	return strings.Join(v, ","), given
 }
 
-// writes reports whether the operation takes an idempotency key.
-func writes(op *huma.Operation) bool {
-	return op.Method != http.MethodGet && op.Metadata[changesNothing] == nil
-}
-
 // idempotencyParam documents the header.
 func idempotencyParam() *huma.Param {
 	return &huma.Param{
@@ -102,7 +94,7 @@ func idempotencyParam() *huma.Param {
 func (a *API) once(w http.ResponseWriter, r *http.Request, t attempt, h http.HandlerFunc) {
 	r = r.WithContext(journal.Patient(r.Context()))
 	if err := a.onceOnly(w, r, t, h); err != nil {
-		problem.Write(w, r, problemOf(err))
+		problem.Write(w, r, op.ProblemOf(err))
 	}
 }
 
@@ -173,7 +165,7 @@ func (a *API) claim(ctx context.Context, key string, mark idempotencyRecord) (re
 			return v.Revision, nil, nil // our own Create succeeded, but its ack was lost
 		}
 		age := mark.At.Sub(k.At)
-		if age < answersFor && (k.Status != 0 || age < abandonedAfter) {
+		if age < op.ResponsesKept && (k.Status != 0 || age < abandonedAfter) {
 			return 0, &k, k.checkReplay(mark)
 		}
 		revision, err = a.cfg.Answers.Update(ctx, key, data, v.Revision)
@@ -211,7 +203,7 @@ func (a *API) serveOnce(w http.ResponseWriter, r *http.Request, t attempt, h htt
 		}
 	}()
 	// A short write finishes even if the client has disconnected. Its retry could not tell how far it had come.
-	if deadline, limited := r.Context().Deadline(); limited && time.Until(deadline) <= maxWork {
+	if deadline, limited := r.Context().Deadline(); limited && time.Until(deadline) <= op.MaxWork {
 		ctx, cancel := context.WithDeadline(context.WithoutCancel(r.Context()), deadline)
 		defer cancel()
 		r = r.WithContext(ctx)

@@ -117,35 +117,35 @@ func (n *node) closeJournal(t *testing.T) func() {
 	return func() { go func() { _ = n.journal.Close(context.Background()) }() }
 }
 
-// store renames api.Mappings for embedding, because Mappings is also a method name.
-type store = api.Mappings
-
-// gate blocks mapping writes until it is opened.
+// gate blocks the tests of integrations until it is opened.
 type gate struct {
-	store
+	*engine
 	entered, open chan struct{}
 	fail          func() error
 	mu            sync.Mutex
-	stored        int
+	sent          int
 }
 
-func (g *gate) PutMapping(ctx context.Context, m event.Mapping) (event.Mapping, error) {
+func (g *gate) Test(ctx context.Context, id, eventType string) (event.Attempt, error) {
 	g.entered <- struct{}{}
 	<-g.open
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if err := g.fail(); err != nil {
-		return m, err
+		return event.Attempt{}, err
 	}
-	g.stored++
-	return g.store.PutMapping(ctx, m)
+	g.sent++
+	return g.engine.Test(ctx, id, eventType)
 }
 
 func TestConcurrentAndFailedWrites(t *testing.T) {
 	t.Parallel()
 	g := &gate{entered: make(chan struct{}, 10), open: make(chan struct{}), fail: func() error { return nil }}
-	n := start(t, func(c *api.Config) { g.store, c.Mappings = c.Mappings, g })
-	ask := func(key string) answer { return n.do(t, "PUT", "/api/mappings/m", mapping1, "Idempotency-Key", key) }
+	n := start(t, func(c *api.Config) { g.engine, c.Engine = c.Engine.(*engine), g })
+	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
+	ask := func(key string) answer {
+		return n.do(t, "POST", "/api/integrations/crm/test", "{}", "Idempotency-Key", key)
+	}
 	first := make(chan answer, 1)
 	go func() { first <- ask("1") }()
 	<-g.entered
@@ -158,8 +158,8 @@ func TestConcurrentAndFailedWrites(t *testing.T) {
 	go func() { second <- ask("1") }()
 	<-g.entered
 	close(g.open)
-	if a, b := <-first, <-second; a.status != 200 || b.status != 200 || g.stored != 2 {
-		t.Errorf("%d, %d, stored %d times", a.status, b.status, g.stored)
+	if a, b := <-first, <-second; a.status != 200 || b.status != 200 || g.sent != 2 {
+		t.Errorf("%d, %d, sent %d times", a.status, b.status, g.sent)
 	}
 	if a := ask("1"); a.header.Get("Idempotent-Replayed") != "true" {
 		t.Errorf("afterwards: %d %s", a.status, a.body)
@@ -234,28 +234,29 @@ func TestRequestRecognizesItsOwnIdempotencyRecord(t *testing.T) {
 
 // disconnecting ends a request's context as soon as its write has been stored, and then reports that context's error.
 type disconnecting struct {
-	store
+	*engine
 	disconnect context.CancelFunc
 }
 
-func (d disconnecting) PutMapping(ctx context.Context, m event.Mapping) (event.Mapping, error) {
-	stored, err := d.store.PutMapping(ctx, m)
+func (d disconnecting) Test(ctx context.Context, id, eventType string) (event.Attempt, error) {
+	attempt, err := d.engine.Test(ctx, id, eventType)
 	d.disconnect()
-	return stored, errors.Join(err, ctx.Err())
+	return attempt, errors.Join(err, ctx.Err())
 }
 
 func TestWriteFinishesAfterItsClientHasDisconnected(t *testing.T) {
 	t.Parallel()
 	ctx, disconnect := context.WithCancel(t.Context())
 	defer disconnect()
-	n := start(t, func(c *api.Config) { c.Mappings = disconnecting{c.Mappings, disconnect} })
+	n := start(t, func(c *api.Config) { c.Engine = disconnecting{c.Engine.(*engine), disconnect} })
+	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
 	mux := http.NewServeMux()
 	n.api.Mount(mux)
-	r := httptest.NewRequestWithContext(ctx, "POST", "/api/mappings", strings.NewReader(mapping1))
+	r := httptest.NewRequestWithContext(ctx, "POST", "/api/integrations/crm/test", strings.NewReader("{}"))
 	r.Header = http.Header{"Authorization": {"Bearer " + apiKey}, "Content-Type": {"application/json"}, "Idempotency-Key": {"1"}}
 	mux.ServeHTTP(httptest.NewRecorder(), r)
-	retry := n.do(t, "POST", "/api/mappings", mapping1, "Idempotency-Key", "1")
-	if retry.status != 201 || len(n.registry.Mappings()) != 1 {
-		t.Errorf("%d %s; %d mappings", retry.status, retry.body, len(n.registry.Mappings()))
+	retry := n.do(t, "POST", "/api/integrations/crm/test", "{}", "Idempotency-Key", "1")
+	if retry.status != 200 || len(n.engine.told) != 1 {
+		t.Errorf("%d %s; the engine was told %q", retry.status, retry.body, n.engine.told)
 	}
 }

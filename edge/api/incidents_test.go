@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -102,7 +104,7 @@ func TestIncidentsReportNodesThatAreDown(t *testing.T) {
 		"most":                     {[]nodehealth.CoreNode{{Name: "n2"}, {Name: "n3"}}, journal.ErrUnavailable, "The log has been unable to store events since"},
 	} {
 		held := manyHeld{shards: 1, peers: c.peers, err: c.err}
-		n := start(t, func(cfg *api.Config) { held.log, cfg.Members = cfg.History, view; cfg.History = held })
+		n := start(t, func(cfg *api.Config) { held.Journal, cfg.Members = cfg.Log.(*journal.Journal), view; cfg.Log = held })
 		if got := n.do(t, "GET", "/api/incidents", ""); got.status != 200 || !strings.Contains(got.body, c.want) {
 			t.Errorf("%s: %d %s, want %s", name, got.status, got.body, c.want)
 		}
@@ -134,10 +136,12 @@ func TestIncidentsReportUnhealthyComponents(t *testing.T) {
 	} {
 		n := start(t, func(cfg *api.Config) {
 			held := held
-			held.log, cfg.Members = cfg.History, view
-			cfg.History = held
+			held.Journal, cfg.Members = cfg.Log.(*journal.Journal), view
+			cfg.Log = held
 			cfg.Troubles = func(context.Context) map[string]map[string]string { return c.says }
-			cfg.Filling = func(context.Context) []alerts.Filling { return c.filling }
+			finding := apitest.IncidentConfig(*cfg)
+			finding.Filling = func(context.Context) []alerts.Filling { return c.filling }
+			cfg.Incidents = incidents.New(finding)
 		})
 		if got := n.do(t, "GET", "/api/incidents", ""); got.status != 200 || !strings.Contains(got.body, c.want) || strings.Contains(got.body, `"kind":"log"`) {
 			t.Errorf("%s: %d %s, want %s", name, got.status, got.body, c.want)

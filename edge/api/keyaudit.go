@@ -10,7 +10,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/window"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Per-minute limits on audit records for rejected keys, so that an attacker cannot flood the audit log.
+const (
+	refusedPerSource = 10
+	refusedSources   = 1000
 )
 
 // wrongKeys counts rejected keys by address for the current minute. The zero value is ready to use.
@@ -42,7 +49,7 @@ func (a *API) RefuseKey(r *http.Request, key string, err error) *problem.Problem
 		p = problem.New(problem.KeyExpired, "this API key has expired; create a new one or ask an admin for one")
 	}
 	if now, from := a.cfg.Now(), a.cfg.Source(r); a.wrongKeys.audited(from, now) {
-		rec := event.Audit{At: now, Actor: "unknown", Action: "key.refuse", Target: access.KeyID(key), Outcome: p.Code, Detail: truncate(r.Method+" "+r.URL.Path, 200)}
+		rec := event.Audit{At: now, Actor: "unknown", Action: "key.refuse", Target: access.KeyID(key), Outcome: p.Code, Detail: op.Truncate(r.Method+" "+r.URL.Path, 200)}
 		if from.IsValid() {
 			rec.From = from.String()
 		}

@@ -1,14 +1,13 @@
 package api_test
 
 import (
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -61,30 +60,31 @@ func TestPresence(t *testing.T) {
 func TestListenTokenRequiresChannelAccess(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	served := n.api
-	request := httptest.NewRequest(http.MethodGet, "/", nil)
+	listen := func(who *access.Caller, channel string) (event.Secret, error) {
+		return n.api.Channels.Listen(op.WithCaller(t.Context(), op.Caller{Caller: who}), channel)
+	}
 	key, _ := n.key(t, access.Key{
 		Name: "alpha", Scopes: []access.Scope{access.ChannelsRead}, Owner: map[string]string{"supplierId": "alpha"}, Channels: []string{"supplier:dashboard:{supplierId}"},
 	})
 	who, err := n.keys.Find(key)
 	must(t, err)
-	token, err := served.As(who, request).Listen(t.Context(), "supplier:dashboard:alpha")
+	token, err := listen(who, "supplier:dashboard:alpha")
 	if err != nil || token.Reveal() != who.Actor()+" supplier:dashboard:alpha" {
 		t.Errorf("%q, %v", token.Reveal(), err)
 	}
-	if _, err := served.As(who, request).Listen(t.Context(), "supplier:dashboard:beta"); problem.Of(err).Code != problem.ChannelOutOfReach {
+	if _, err := listen(who, "supplier:dashboard:beta"); problem.Of(err).Code != problem.ChannelOutOfReach {
 		t.Errorf("another's channel: %v", err)
 	}
 	key, _ = n.key(t, access.Key{Name: "wide", Scopes: []access.Scope{access.ChannelsRead}, Owner: map[string]string{"supplierId": "alpha"}, Channels: []string{"*:*:{supplierId}"}})
 	who, err = n.keys.Find(key)
 	must(t, err)
-	if _, err := served.As(who, request).Listen(t.Context(), "wedsync:wedding:alpha"); !who.Reaches("wedsync:wedding:alpha") || problem.Of(err).Code != problem.ChannelOutOfReach {
+	if _, err := listen(who, "wedsync:wedding:alpha"); !who.Reaches("wedsync:wedding:alpha") || problem.Of(err).Code != problem.ChannelOutOfReach {
 		t.Errorf("a wedding's channel: %v", err)
 	}
 	key, _ = n.key(t, access.Key{Name: "numbers", Scopes: []access.Scope{access.DeliveriesRead}})
 	who, err = n.keys.Find(key)
 	must(t, err)
-	if _, err := served.As(who, request).Listen(t.Context(), "a"); problem.Of(err).Code != problem.ScopeMissing || !strings.Contains(err.Error(), "channels:read") {
+	if _, err := listen(who, "a"); problem.Of(err).Code != problem.ScopeMissing || !strings.Contains(err.Error(), "channels:read") {
 		t.Errorf("without the scope: %v", err)
 	}
 }

@@ -1,7 +1,6 @@
 package api_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,7 +9,6 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -269,15 +267,10 @@ func TestRequestsAfterTheRegistryCloses(t *testing.T) {
 // Secrets that cannot be decrypted are reported, without revealing anything about them.
 func TestSealedWithAnotherKey(t *testing.T) {
 	t.Parallel()
-	n := start(t, func(c *api.Config) { c.Controls = sealed{c.Controls} })
+	n := start(t, nil)
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
-	if a := n.do(t, "PUT", "/api/integrations/crm/secrets", `{"signing":"`+secretA+`"}`); a.status != 500 || a.code(t) != problem.SecretsUnreadable {
+	n.engine.fail(fmt.Errorf("integration crm: %w", registry.ErrSeal))
+	if a := n.do(t, "POST", "/api/integrations/crm/test", "{}"); a.status != 500 || a.code(t) != problem.SecretsUnreadable {
 		t.Errorf("%d %s", a.status, a.body)
 	}
-}
-
-type sealed struct{ api.Controls }
-
-func (sealed) SetSecrets(context.Context, string, map[string]event.Secret) error {
-	return fmt.Errorf("integration crm: %w", registry.ErrSeal)
 }

@@ -40,11 +40,9 @@ type nodes []cluster.Member
 
 func (n nodes) View() *cluster.View { return cluster.NewView(n...) }
 
-type log = api.History
-
 // manyHeld is a log that reports a given list of core nodes.
 type manyHeld struct {
-	log
+	*journal.Journal
 	shards int
 	peers  []nodehealth.CoreNode
 	err    error
@@ -81,7 +79,7 @@ func TestMembers(t *testing.T) {
 		{Name: "g"}, // has no replica, but belongs to the log's cluster
 		{Name: "h"}, // just killed; gossip has not noticed yet
 	}}
-	n := start(t, func(c *api.Config) { held.log, c.Members = c.History, view; c.History = held })
+	n := start(t, func(c *api.Config) { held.Journal, c.Members = c.Log.(*journal.Journal), view; c.Log = held })
 	owned := map[string][]int{}
 	for shard := range held.shards { // package cluster tests the assignment
 		owner := view.View().Owner(shard)
@@ -106,7 +104,7 @@ func TestMembers(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	held.peers, held.err = []nodehealth.CoreNode{{Name: "a"}, {Name: "b", Online: true}}, journal.ErrUnavailable
-	n = start(t, func(c *api.Config) { held.log, c.Members = c.History, view; c.History = held })
+	n = start(t, func(c *api.Config) { held.Journal, c.Members = c.Log.(*journal.Journal), view; c.Log = held })
 	got = nil
 	for _, m := range into[list[member]](t, n.do(t, "GET", "/api/cluster/members", "")).Items {
 		got = append(got, m.Name+" "+m.State+" "+m.Log)
@@ -130,7 +128,7 @@ func TestRemoveMember(t *testing.T) {
 	t.Parallel()
 	held := manyHeld{}
 	n := start(t, func(c *api.Config) {
-		held.log, c.Members, c.History = c.History, nodes{{Name: "a", State: cluster.Up, Addr: "a:1"}}, &held
+		held.Journal, c.Members, c.Log = c.Log.(*journal.Journal), nodes{{Name: "a", State: cluster.Up, Addr: "a:1"}}, &held
 	})
 	remove := func(name, code, says string) {
 		t.Helper()

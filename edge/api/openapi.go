@@ -10,7 +10,9 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 const (
@@ -20,9 +22,7 @@ const (
 
 // OpenAPI returns the document that a node serves at /api/openapi.json, with the version "dev".
 func OpenAPI() ([]byte, error) {
-	a := &API{operations: map[string]*huma.Operation{}}
-	a.cfg.People, a.cfg.Portal.Guests = &access.People{}, &access.Sessions{} // their operations are optional
-	return a.mount(http.NewServeMux()).MarshalJSON()
+	return New(Config{}).mount(http.NewServeMux()).MarshalJSON()
 }
 
 func config(version string) huma.Config {
@@ -42,7 +42,7 @@ func config(version string) huma.Config {
 						`/api/scopes lists all scopes, and admin includes them all. A key that is bound to an owner sees only that owner's data. A key that is restricted to some channels and has no owner sees only data without an owner. Everything else is reported as "not found".`},
 				},
 			},
-			Security: needs(),
+			Security: security(op.Needs()),
 			Tags: []*huma.Tag{
 				{Name: "channels", Description: "Publishing and reading events."},
 				{Name: "weddings", Description: "The current facts of each wedding, its participants, and its personal data."},
@@ -101,13 +101,13 @@ func document(doc *huma.OpenAPI) {
 	}
 	text := &huma.Schema{Type: huma.TypeString}
 	receipt := jsonBody(schema(reflect.TypeFor[followed](), "Receipt"))
-	waiting := &huma.Param{Name: waitParam, In: "query", Schema: text, Description: "A duration such as 10s, at most " + maxWait.String() +
+	waiting := &huma.Param{Name: deliveries.WaitParam, In: "query", Schema: text, Description: "A duration such as 10s, at most " + deliveries.MaxWait.String() +
 		". Delays the response until all deliveries have finished or the time is up, and includes their status. Requires the scope deliveries:read."}
 	path := func(name, what string) *huma.Param {
 		return &huma.Param{Name: name, In: "path", Required: true, Schema: text, Description: what}
 	}
 	doc.AddOperation(&huma.Operation{
-		OperationID: "publish", Method: http.MethodPost, Path: "/api/channels/{name}/publish", Tags: []string{"channels"}, Security: needs(access.ChannelsPublish),
+		OperationID: "publish", Method: http.MethodPost, Path: "/api/channels/{name}/publish", Tags: []string{"channels"}, Security: security(op.Needs(access.ChannelsPublish)),
 		Summary:     "Publish an event",
 		Description: "Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, a repeat on the same channel is reported as a duplicate, and a different event with that id is refused with id_reused.",
 		Parameters:  []*huma.Param{path("name", "The channel, such as supplier:dashboard:42."), waiting, idempotencyParam()},
@@ -123,7 +123,7 @@ func document(doc *huma.OpenAPI) {
 	}
 	published := either(reflect.TypeFor[publishedEvent](), reflect.TypeFor[publishResults]())
 	doc.AddOperation(&huma.Operation{
-		OperationID: "publish-events", Method: http.MethodPost, Path: "/api/events", Tags: []string{"channels"}, Security: needs(access.ChannelsPublish),
+		OperationID: "publish-events", Method: http.MethodPost, Path: "/api/events", Tags: []string{"channels"}, Security: security(op.Needs(access.ChannelsPublish)),
 		Summary: "Publish an event on several channels, or a list of events",
 		Description: "Returns once all events are durably stored. An event is published under one id on all of its channels or on none. If the log fails partway (503), " +
 			"publish the event again with the same id to complete it. Each event in a list gets its own result. " +
@@ -147,17 +147,17 @@ func document(doc *huma.OpenAPI) {
 	vendor := []*huma.Param{path("vendor", "Such as venuemaster; see /api/vendors."), path("integrationId", "The integration.")}
 	doc.AddOperation(&huma.Operation{
 		OperationID: "receive-webhook", Method: http.MethodPost, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
-		Summary: "Receive a signed webhook in the vendor's own format", Security: public(),
+		Summary: "Receive a signed webhook in the vendor's own format", Security: security(op.Public()),
 		Parameters: vendor, RequestBody: &huma.RequestBody{Required: true, Content: object}, Responses: taken,
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "receive-raw-mail", Method: http.MethodPost, Path: "/api/webhooks/email/{integrationId}/mime", Tags: []string{"webhooks"},
-		Summary: "Receive a whole mail from a provider that requires this suffix", Security: public(), Parameters: vendor[1:], Responses: taken,
+		Summary: "Receive a whole mail from a provider that requires this suffix", Security: security(op.Public()), Parameters: vendor[1:], Responses: taken,
 		RequestBody: &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{"*/*": {Schema: text}}},
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "webhook-handshake", Method: http.MethodGet, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
-		Summary: "Respond to a vendor's URL verification request", Security: public(), Parameters: vendor,
+		Summary: "Respond to a vendor's URL verification request", Security: security(op.Public()), Parameters: vendor,
 		Responses: map[string]*huma.Response{
 			"200":     {Description: "The challenge", Content: map[string]*huma.MediaType{"text/plain": {Schema: text}}},
 			"default": problemResponse(doc),
@@ -165,7 +165,7 @@ func document(doc *huma.OpenAPI) {
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "channel-event", Method: http.MethodPost, Path: "/api/webhooks/channel-events", Tags: []string{"webhooks"},
-		Summary: "Receive a signed event from any sender", Security: public(),
+		Summary: "Receive a signed event from any sender", Security: security(op.Public()),
 		Description: "Sign the request with Standard Webhooks headers, or set signature to the lowercase hex HMAC-SHA256 of " +
 			"{channelName}.{eventType}.{timestamp}.{raw payload}, using the integration's webhook secret.",
 		Parameters: []*huma.Param{

@@ -16,8 +16,8 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/runsheets"
 )
 
 // crossing describes how to test an operation across two owners, alpha and beta, who each have a key. Every
@@ -267,7 +267,7 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 		n.patch(t, owner+"-day", `{"couple":"Ada & `+owner+`","start":"2097-06-01"}`)
 		n.join(t, owner+"-day", owner, `{}`)
 		for _, item := range []string{"set-up", "pack-up"} {
-			into[api.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+owner+"-day/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+owner+`"]}`))
+			into[runsheets.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+owner+"-day/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+owner+`"]}`))
 		}
 		into[contacts.Contact](t, n.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"`+owner+`"},"name":"`+owner+`"}`))
 		n.engine.healths = append(n.engine.healths, event.Health{Integration: owner + "-crm", State: event.Healthy})

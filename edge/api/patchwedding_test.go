@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -70,7 +71,7 @@ func TestInvalidPatchesChangeNothing(t *testing.T) {
 			t.Errorf("%s %s: %d %s", path, body, a.status, a.body)
 		}
 	}
-	if all := into[list[api.Wedding]](t, n.do(t, "GET", "/api/weddings", "")).Items; n.appended(t) != before || len(all) != 1 || all[0].Version != 1 {
+	if all := into[list[weddings.FoundWedding]](t, n.do(t, "GET", "/api/weddings", "")).Items; n.appended(t) != before || len(all) != 1 || all[0].Version != 1 {
 		t.Errorf("something has changed: %+v", all)
 	}
 }
@@ -117,7 +118,7 @@ func TestPatchesPassThroughIngest(t *testing.T) {
 	now := time.Now()
 	n := start(t, func(cfg *api.Config) {
 		withWeddings(t, false)(cfg)
-		log, _ := cfg.History.(ingest.Appender)
+		log, _ := cfg.Log.(ingest.Appender)
 		in, err := ingest.New(ingest.Config{Log: log, PerSecond: 1, Now: func() time.Time { return now }, Check: func(_ string, payload []byte) error {
 			if strings.Contains(string(payload), "Cellar") {
 				return fmt.Errorf("%s has no windows", payload)
@@ -176,7 +177,7 @@ func TestPatchesReachVendors(t *testing.T) {
 		`{"end":"2097-05-04T23:00:00+02:00"}`, `{"guestCount":60}`, `{"capacity":90}`, `{"schedule":[{"time":"16:00","title":"Toasts"}]}`,
 		`{"start":"2097-05-11T14:00:00+02:00"}`, `{"status":"cancelled"}`, `{"status":"planned"}`,
 	} {
-		sameMessage := func(a, b api.NotifiedRecipient) bool { return a.Integration == b.Integration && a.Type == b.Type }
+		sameMessage := func(a, b weddings.NotifiedRecipient) bool { return a.Integration == b.Integration && a.Type == b.Type }
 		for _, to := range slices.CompactFunc(n.patch(t, "c5?dryRun=true", body).Notified, sameMessage) {
 			due[to.Integration]++
 		}

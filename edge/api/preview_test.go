@@ -12,7 +12,6 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -25,8 +24,8 @@ func withActors(tb testing.TB) func(*api.Config) {
 	tb.Helper()
 	return func(cfg *api.Config) {
 		tb.Helper()
-		j, _ := cfg.History.(*journal.Journal)
-		r, _ := cfg.Integrations.(*registry.Registry)
+		j, _ := cfg.Log.(*journal.Journal)
+		r := cfg.Registry
 		sender := delivery.NewSender(delivery.SenderConfig{})
 		system, err := actors.New(actors.Config{
 			Node: "n1", Journal: j, Registry: r, Caller: sender, Placement: cluster.NewSolo("another"), Direct: true, Logger: zerolog.Nop(),
@@ -37,7 +36,7 @@ func withActors(tb testing.TB) func(*api.Config) {
 			must(tb, system.Stop(context.Background()))
 			sender.Close()
 		})
-		cfg.Engine = system
+		cfg.Engine, cfg.Weddings, cfg.Contacts = system, system.Weddings(), system.Contacts()
 	}
 }
 

@@ -14,8 +14,33 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
+
+// followed is the response to a publish request. It has a Settlement if the request has the wait parameter.
+type followed struct {
+	ingest.Receipt
+	Warnings []string `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
+	*deliveries.Settlement
+}
+
+// requestedWait returns how long the publisher wants to wait for deliveries, or 0 for no wait. It refuses any other parameter.
+func requestedWait(who *access.Caller, r *http.Request) (time.Duration, error) {
+	if r.URL.RawQuery == "" {
+		return 0, nil
+	}
+	if err := checkQuery(r, deliveries.WaitParam); err != nil {
+		return 0, err
+	}
+	wait, err := deliveries.ParseWait(r.URL.Query().Get(deliveries.WaitParam))
+	if err == nil && wait > 0 {
+		err = op.Allow(who, access.DeliveriesRead)
+	}
+	return wait, err
+}
 
 // Publication is the body of a publish request.
 type Publication struct {
@@ -36,13 +61,13 @@ func (a *API) asPublisher(w http.ResponseWriter, r *http.Request, h func(*access
 	var wait time.Duration
 	who, err := a.authenticate(r)
 	if err == nil {
-		err = allow(who, access.ChannelsPublish)
+		err = op.Allow(who, access.ChannelsPublish)
 	}
 	if err == nil {
 		wait, err = requestedWait(who, r)
 	}
 	if channel := r.PathValue("name"); err == nil && channel != "" {
-		err = reachChannel(who, channel)
+		err = visible.ReachChannel(who, channel)
 	}
 	if err != nil {
 		problem.Write(w, r, err)
@@ -56,30 +81,13 @@ func (a *API) asPublisher(w http.ResponseWriter, r *http.Request, h func(*access
 	h(who, w, r, wait)
 }
 
-// senderOf returns the key under which the caller's events are rate limited.
-func senderOf(who *access.Caller) string {
-	if who.Has(access.Admin) {
-		return "" // admins have no rate limit
-	}
-	return who.Actor()
-}
-
-// authorOf returns the author of the caller's drafts. It is nil for a caller without limits, so that ingest need not
-// look for a wedding in the product's own events.
-func authorOf(who *access.Caller) ingest.Author {
-	if !who.Limited() {
-		return nil
-	}
-	return who
-}
-
 func (a *API) publishAs(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) {
 	receipt, err := a.publishOne(who, w, r)
 	if err != nil {
 		problem.Write(w, r, err)
 		return
 	}
-	receipt.Settlement = a.progressOf(r.Context(), who, []place{{Seq: receipt.Seq}}, wait)
+	receipt.Settlement = a.Deliveries.ProgressOf(r.Context(), who, []deliveries.Place{{Seq: receipt.Seq}}, wait)
 	answer, err := json.Marshal(receipt)
 	if err != nil {
 		problem.Write(w, r, err)
@@ -140,7 +148,7 @@ func (p *Publication) draft(who *access.Caller, r *http.Request) (ingest.Draft, 
 		}
 	}
 	return ingest.Draft{
-		Type: p.Type, Payload: p.Payload, ID: p.ID, OccurredAt: at, Source: "api", Sender: senderOf(who), Author: authorOf(who),
+		Type: p.Type, Payload: p.Payload, ID: p.ID, OccurredAt: at, Source: "api", Sender: op.SenderOf(who), Author: op.AuthorOf(who),
 		Caller: who.Actor(), CorrelationID: p.CorrelationID, TraceParent: r.Header.Get(problem.TraceHeader), WeddingID: string(p.WeddingID),
 	}, nil
 }

@@ -181,20 +181,6 @@ func TestInsecure(t *testing.T) {
 	}
 }
 
-func TestConfig(t *testing.T) {
-	t.Parallel()
-	if _, err := api.New(api.Config{}); err == nil || !strings.Contains(err.Error(), "Keys") {
-		t.Errorf("got %v", err)
-	}
-	start(t, func(c *api.Config) {
-		without := *c
-		without.Answers = nil
-		if _, err := api.New(without); err == nil || !strings.Contains(err.Error(), "Answers") {
-			t.Errorf("got %v", err)
-		}
-	})
-}
-
 func TestHistory(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -256,7 +242,7 @@ func TestPublishRate(t *testing.T) {
 	begun, later := time.Now(), atomic.Int64{}
 	n := start(t, func(c *api.Config) {
 		in, err := ingest.New(ingest.Config{
-			Log: c.History.(*journal.Journal), PerSecond: 1, Now: func() time.Time { return begun.Add(time.Duration(later.Load())) },
+			Log: c.Log.(*journal.Journal), PerSecond: 1, Now: func() time.Time { return begun.Add(time.Duration(later.Load())) },
 		})
 		must(t, err)
 		c.Publisher = in

@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -32,7 +33,7 @@ func checkQuery(r *http.Request, known ...string) error {
 	if len(wrong) == 0 {
 		return nil
 	}
-	return withFields(problem.New(problem.FieldInvalid, "the query is invalid"), wrong...)
+	return op.WithFields(problem.New(problem.FieldInvalid, "the query is invalid"), wrong...)
 }
 
 // parameterMistake returns the reason why a query parameter is invalid, or "".
@@ -53,8 +54,8 @@ func parameterMistake(name string, values, known []string) string {
 }
 
 // queryParameters returns the names of an operation's query parameters.
-func queryParameters(op *huma.Operation) (names []string) {
-	for _, p := range op.Parameters {
+func queryParameters(operation *huma.Operation) (names []string) {
+	for _, p := range operation.Parameters {
 		if p.In == "query" {
 			names = append(names, p.Name)
 		}

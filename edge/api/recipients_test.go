@@ -17,6 +17,8 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	service "github.com/wedsync/wedsync/edge/service/weddings"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -58,7 +60,7 @@ func (d *plannerDesk) awaitRow(id, row string, state tracking.State) messaging.R
 	d.t.Helper()
 	var found messaging.Row
 	testkit.Eventually(d.t, row+" to be "+string(state), func() (messaging.Row, bool) {
-		for _, r := range into[api.Recipients](d.t, d.act("GET", "weddings/"+id+"/recipients", "")).Items {
+		for _, r := range into[participants.Recipients](d.t, d.act("GET", "weddings/"+id+"/recipients", "")).Items {
 			if r.ID == row {
 				found = r
 			}
@@ -203,7 +205,7 @@ func TestAnswersByPhoneAreOnlyForThePlanner(t *testing.T) {
 	if row := into[messaging.Row](t, d.act("POST", "weddings/c1/recipients/s1/confirm", "")); row.State != tracking.StateConfirmed {
 		t.Errorf("after another call: %+v", row)
 	}
-	if last := into[list[api.ChangedFact]](t, d.act("GET", "weddings/c1/history", "")).Items[0]; last.Fact != "start" || last.Previous == "" || last.Version != old+1 {
+	if last := into[list[participants.ChangedFact]](t, d.act("GET", "weddings/c1/history", "")).Items[0]; last.Fact != "start" || last.Previous == "" || last.Version != old+1 {
 		t.Errorf("the last change is %+v", last)
 	}
 }
@@ -218,7 +220,7 @@ func TestPreflightNamesPendingSystemsAndIsPublished(t *testing.T) {
 		d.patch(t, id, `{"couple":"Ida & Ben","start":"`+inDays(days)+`"}`)
 	}
 	d.awaitRow("soon", "crm", tracking.StatePending)
-	p := into[api.PublishedPreflight](t, d.act("POST", "preflight", ""))
+	p := into[service.PublishedPreflight](t, d.act("POST", "preflight", ""))
 	if len(p.Weddings) != 1 || p.Routed || !slices.ContainsFunc(p.Weddings[0].Problems, func(f readiness.Finding) bool {
 		return f.Row == "crm" && f.Kind == readiness.FindingFailing && strings.Contains(f.Detail, "is paused")
 	}) {

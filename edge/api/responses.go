@@ -7,6 +7,8 @@ import (
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	jsonv1 "github.com/go-json-experiment/json/v1"
+
+	"github.com/wedsync/wedsync/edge/op"
 )
 
 // responseOptions encode like encoding/json, except that HTML is not escaped, and an empty list or map is never null.
@@ -22,24 +24,25 @@ func encodeResponse(w io.Writer, v any) error {
 	return err
 }
 
-// produces documents that an operation's response is not JSON.
-func produces(mediaTypes ...string) option {
-	return func(op *huma.Operation) {
-		content := map[string]*huma.MediaType{}
-		for _, mediaType := range mediaTypes {
-			content[mediaType] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
-		}
-		op.Responses["200"] = &huma.Response{Content: content}
+// textResponse documents a response that is not JSON.
+func textResponse(mediaTypes []string) *huma.Response {
+	content := map[string]*huma.MediaType{}
+	for _, mediaType := range mediaTypes {
+		content[mediaType] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
 	}
+	return &huma.Response{Content: content}
 }
 
-// responseDocumenter is a response with statuses that huma cannot derive from its type.
-type responseDocumenter interface {
-	documentResponses(byStatus map[string]*huma.Response)
-}
-
-func (*changed[T]) documentResponses(byStatus map[string]*huma.Response) {
-	accepted := *byStatus["200"]
-	accepted.Description = "The change is only proposed, or is still pending"
-	byStatus["202"] = &accepted
+// correctResponses documents what huma cannot derive from the type of a response, which all operations share.
+func correctResponses(spec *op.Spec, byStatus map[string]*huma.Response) {
+	if !spec.Tagged() {
+		for _, response := range byStatus {
+			delete(response.Headers, "ETag")
+		}
+	}
+	if spec.MayBeIncomplete {
+		accepted := *byStatus["200"]
+		accepted.Description = "The change is only proposed, or is still pending"
+		byStatus["202"] = &accepted
+	}
 }

@@ -7,11 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/edge/problem"
-)
-
-const (
-	ofIntegration = "/api/integrations/{id}/"
-	channelConfig = "/api/integrations/channel-config"
+	"github.com/wedsync/wedsync/edge/service/mappings"
 )
 
 // fork routes one method's requests between /api/integrations/{id}/<action> and
@@ -23,21 +19,21 @@ type fork struct {
 }
 
 // join registers an operation with its method's fork. It returns false if the operation's path needs no fork.
-func (d authMux) join(op *huma.Operation, serve http.HandlerFunc) bool {
-	last, other := strings.CutPrefix(op.Path, ofIntegration)
-	config := op.Path == channelConfig+"/{id}"
+func (d authMux) join(operation *huma.Operation, serve http.HandlerFunc) bool {
+	last, other := strings.CutPrefix(operation.Path, mappings.OfIntegration)
+	config := operation.Path == mappings.ChannelConfigPath+"/{id}"
 	otherPath := !config && (!other || strings.Contains(last, "/"))
-	if otherPath || op.Method == http.MethodPost { // channel-config/{id} has no POST and no subpaths
+	if otherPath || operation.Method == http.MethodPost { // channel-config/{id} has no POST and no subpaths
 		return false
 	}
-	f := d.forks[op.Method]
+	f := d.forks[operation.Method]
 	if f == nil {
 		f = &fork{other: map[string]http.HandlerFunc{}}
-		d.forks[op.Method] = f
-		d.HandleFunc(op.Method+" "+ofIntegration+"{last}", f.serve)
+		d.forks[operation.Method] = f
+		d.HandleFunc(operation.Method+" "+mappings.OfIntegration+"{last}", f.serve)
 	}
 	named := func(w http.ResponseWriter, r *http.Request) {
-		r.Pattern = op.Method + " " + op.Path
+		r.Pattern = operation.Method + " " + operation.Path
 		serve(w, r)
 	}
 	if config {

@@ -1,72 +1,52 @@
 package api
 
 import (
-	"context"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// router registers operations under one OpenAPI tag.
-type router struct {
-	api huma.API
-	tag string
+const (
+	securityScheme = "key"
+	specKey        = "spec" // in an operation's Metadata
+)
+
+// security returns the OpenAPI form of an operation's scopes.
+func security(alternatives op.Scopes) []map[string][]string {
+	all := []map[string][]string{}
+	for _, scopes := range alternatives {
+		all = append(all, map[string][]string{securityScheme: lists.Map(scopes, func(s access.Scope) string { return string(s) })})
+	}
+	return all
 }
 
-// under returns a router for another tag.
-func (r router) under(tag string) router { return router{r.api, tag} }
-
-// handle registers f as the operation with the given id, and converts its errors with problemOf. route has the form
-// "GET /api/keys". security comes from needs or public.
-func handle[I, O any](r router, id, route string, f func(context.Context, *I) (*O, error), security []map[string][]string, summary string, options ...option) {
-	method, path, _ := strings.Cut(route, " ")
-	op := huma.Operation{
-		OperationID: id, Method: method, Path: path, Tags: []string{r.tag}, Security: security, Summary: summary, Metadata: map[string]any{},
-		Responses: map[string]*huma.Response{"default": problemResponse(r.api.OpenAPI())},
+// register documents an operation, and serves it.
+func register(h huma.API, spec *op.Spec) {
+	operation := huma.Operation{
+		OperationID: spec.ID, Method: spec.Method, Path: spec.Path, Tags: []string{spec.Tag}, Summary: spec.Summary, Description: spec.Description,
+		Security: security(spec.Scopes), DefaultStatus: spec.Status, MaxBodyBytes: spec.MaxBody, SkipValidateBody: spec.ValidatesOwnBody,
+		Responses: map[string]*huma.Response{"default": problemResponse(h.OpenAPI())},
+		Metadata:  map[string]any{specKey: spec},
 	}
-	for _, apply := range options {
-		apply(&op)
+	if spec.Writes() {
+		operation.Parameters = append(operation.Parameters, idempotencyParam())
 	}
-	if writes(&op) {
-		op.Parameters = append(op.Parameters, idempotencyParam())
+	if spec.Timeout > 0 {
+		operation.Extensions = map[string]any{"x-timeout-seconds": int(spec.Timeout.Seconds())}
 	}
-	huma.Register(r.api, op, func(ctx context.Context, in *I) (*O, error) {
-		out, err := f(ctx, in)
-		if err != nil {
-			return nil, problemOf(err)
-		}
-		return out, nil
-	})
-	if out, ok := any(new(O)).(responseDocumenter); ok {
-		out.documentResponses(op.Responses)
+	if spec.Produces != nil {
+		operation.Responses["200"] = textResponse(spec.Produces)
 	}
+	spec.Register(h, operation)
+	correctResponses(spec, operation.Responses)
 }
-
-// option sets an optional property of an operation.
-type option func(*huma.Operation)
-
-func details(text string) option { return func(op *huma.Operation) { op.Description = text } }
-func responds(status int) option { return func(op *huma.Operation) { op.DefaultStatus = status } }
-func maxBody(bytes int64) option { return func(op *huma.Operation) { op.MaxBodyBytes = bytes } }
-
-// timeout replaces the default time limit. The document states it, so that clients wait long enough.
-func timeout(d time.Duration) option {
-	return func(op *huma.Operation) {
-		op.Metadata[timeoutKey] = d
-		op.Extensions = map[string]any{"x-timeout-seconds": int(d.Seconds())}
-	}
-}
-
-func returnsSecret(op *huma.Operation) { op.Metadata[shownOnce] = true }
-func readOnly(op *huma.Operation)      { op.Metadata[changesNothing] = true }
-
-// validatesOwnBody turns off huma's validation of the body, which would ignore a null.
-func validatesOwnBody(op *huma.Operation) { op.SkipValidateBody = true }
 
 // authMux adapts the mux for huma, and puts each operation behind its API key check.
 type authMux struct {
@@ -76,35 +56,31 @@ type authMux struct {
 }
 
 // Handle registers an operation.
-func (d authMux) Handle(op *huma.Operation, h func(huma.Context)) {
-	op.BodyReadTimeout = -1 // prepareBody has read the body; huma's deadline would cancel a slow handler
-	parameters := queryParameters(op)
+func (d authMux) Handle(operation *huma.Operation, h func(huma.Context)) {
+	operation.BodyReadTimeout = -1 // prepareBody has read the body; huma's deadline would cancel a slow handler
+	parameters := queryParameters(operation)
 	serve := func(w http.ResponseWriter, r *http.Request) {
-		err := prepareBody(w, r, op)
-		if err == nil && op.Security != nil { // the OpenAPI document has no Security, and is served like a file
+		err := prepareBody(w, r, operation)
+		if err == nil && operation.Security != nil { // the OpenAPI document has no Security, and is served like a file
 			err = checkQuery(r, parameters...)
 		}
 		if err != nil {
 			problem.Write(w, r, err)
 			return
 		}
-		h(humago.NewContext(op, r, w))
+		h(humago.NewContext(operation, r, w))
 	}
-	switch path := op.Path; {
-	case path == openAPIPath+"-3.0.json", path == openAPIPath+"-3.0.yaml": // serve only OpenAPI 3.1
+	if strings.HasPrefix(operation.Path, openAPIPath+"-3.0") { // serve only OpenAPI 3.1
 		return
-	case path == openAPIPath+".json", path == openAPIPath+".yaml":
-	case op.Security == nil:
-		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or public")
-	case len(op.Security) > 0:
-		serve = d.api.conditional(op, serve)
-		if strings.HasPrefix(path, "/api/weddings/{id}") {
+	}
+	if spec, ok := operation.Metadata[specKey].(*op.Spec); ok && len(spec.Scopes) > 0 {
+		serve = d.api.conditional(spec, operation, serve)
+		if strings.HasPrefix(spec.Path, "/api/weddings/{id}") {
 			serve = d.api.resolvingWedding(serve)
 		}
-		serve = d.api.guarded(op, serve)
-		d.api.operations[op.OperationID] = op
+		serve = d.api.guarded(spec, serve)
 	}
-	if !d.join(op, serve) {
-		d.HandleFunc(op.Method+" "+op.Path, serve)
+	if !d.join(operation, serve) {
+		d.HandleFunc(operation.Method+" "+operation.Path, serve)
 	}
 }

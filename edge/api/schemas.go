@@ -10,6 +10,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/edge/service/settings"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // correctSchemas makes the schemas that huma has derived say what the API accepts and returns. The clients are generated
@@ -64,25 +66,25 @@ func documentPatches(doc *huma.OpenAPI) {
 	named := func(name string, s *huma.Schema, operations ...*huma.Operation) *huma.Schema {
 		r.Map()[name] = s
 		ref := &huma.Schema{Ref: schemaPrefix + name}
-		for _, op := range operations {
-			op.RequestBody.Content["application/json"].Schema = ref // huma keeps the schema that it validates with
+		for _, operation := range operations {
+			operation.RequestBody.Content["application/json"].Schema = ref // huma keeps the schema that it validates with
 		}
 		return ref
 	}
 	itemPath := doc.Paths["/api/weddings/{id}/schedule/{item}"]
-	item := named("ItemPatch", itemFields{}.Schema(r), itemPath.Put, itemPath.Patch)
+	item := named("ItemPatch", weddings.ItemFields{}.Schema(r), itemPath.Put, itemPath.Patch)
 	itemOrNull := &huma.Schema{AnyOf: []*huma.Schema{item, {Type: "null"}}}
 
-	schedule := scheduleChanges{}.Schema(r)
-	schedule.Properties[itemsField].AdditionalProperties = itemOrNull
+	schedule := weddings.ScheduleChanges{}.Schema(r)
+	schedule.Properties[weddings.ItemsField].AdditionalProperties = itemOrNull
 	named("SchedulePatch", schedule, doc.Paths["/api/weddings/{id}/schedule"].Patch)
 
-	changes := WeddingChanges{}.Schema(r)
-	changes.Properties[itemsField].AdditionalProperties = itemOrNull
+	changes := weddings.Changes{}.Schema(r)
+	changes.Properties[weddings.ItemsField].AdditionalProperties = itemOrNull
 	changes.Properties[facts.Status].Enum = []any{facts.Planned, facts.Cancelled, facts.Postponed}
 	named("WeddingPatch", changes, doc.Paths["/api/weddings/{id}"].Patch)
 
-	settings := SettingsChange{}.Schema(r)
+	settings := settings.Change{}.Schema(r)
 	for _, property := range settings.Properties {
 		// Decoding null leaves text and numbers as they are. An empty value clears those.
 		property.Nullable = property.Type != huma.TypeString && property.Type != huma.TypeInteger

@@ -55,22 +55,13 @@ func (k *idempotencyRecord) isAbout(who *event.DataSubject) bool {
 	return who.InJSON(k.Body)
 }
 
-// answerWatcher is implemented by Answers that can be searched.
-type answerWatcher interface {
-	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
-}
+// responses are the stored responses to idempotent requests.
+type responses struct{ bucket Answers }
 
-var _ answerWatcher = (*buckets.Bucket)(nil)
-
-// eraseResponses removes the bodies of the stored responses about the subjects. The records stay, so that a late retry does
-// not bring the data back.
-func (a *API) eraseResponses(ctx context.Context, who subjects) error {
-	bucket, ok := a.cfg.Answers.(answerWatcher)
-	if !ok {
-		return nil
-	}
+// Erase removes the bodies of the responses about the subjects. The records stay, so that a late retry does not bring the data back.
+func (r responses) Erase(ctx context.Context, who ...*event.DataSubject) error {
 	emptied, err := buckets.Listed(ctx, func(ctx context.Context, found func(stream.Change), ready func()) error {
-		return bucket.WatchKeys(ctx, "*", func(c stream.Change) { // the keys of sessions have two segments
+		return r.bucket.WatchKeys(ctx, "*", func(c stream.Change) { // the keys of sessions have two segments
 			var k idempotencyRecord
 			if json.Unmarshal(c.Data, &k) != nil || len(k.Body) == 0 || !slices.ContainsFunc(who, k.isAbout) {
 				return
@@ -81,7 +72,7 @@ func (a *API) eraseResponses(ctx context.Context, who subjects) error {
 		}, ready)
 	})
 	for _, v := range emptied {
-		if _, failed := a.cfg.Answers.Update(ctx, v.Key, v.Data, v.Revision); !errors.Is(failed, journal.ErrConflict) { // it has expired
+		if _, failed := r.bucket.Update(ctx, v.Key, v.Data, v.Revision); !errors.Is(failed, journal.ErrConflict) { // it has expired
 			err = errors.Join(err, failed)
 		}
 	}

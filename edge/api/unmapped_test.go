@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 func TestHealthReportsMissingMapping(t *testing.T) {
@@ -20,7 +20,7 @@ func TestHealthReportsMissingMapping(t *testing.T) {
 		all := []event.Health{into[event.Health](t, n.do(t, "GET", "/api/integrations/"+id+"/health", ""))}
 		all = append(all, into[struct{ Items []event.Health }](t, n.do(t, "GET", "/api/integrations/health", "")).Items...)
 		for _, h := range all {
-			if h.Integration == id && (h.Reason == api.UnmappedReason) != want {
+			if h.Integration == id && (h.Reason == integrations.UnmappedReason) != want {
 				t.Errorf("%s: %s is %s with the reason %q", when, id, h.State, h.Reason)
 			}
 		}

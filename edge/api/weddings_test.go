@@ -17,8 +17,9 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -26,8 +27,8 @@ import (
 func withWeddings(tb testing.TB, delivers bool) func(*api.Config) {
 	tb.Helper()
 	return func(cfg *api.Config) {
-		log, _ := cfg.History.(*journal.Journal)
-		reg, _ := cfg.Integrations.(*registry.Registry)
+		log, _ := cfg.Log.(*journal.Journal)
+		reg := cfg.Registry
 		if !delivers {
 			reg = emptyRegistry(tb, log)
 		}
@@ -59,22 +60,22 @@ func emptyRegistry(tb testing.TB, log *journal.Journal) *registry.Registry {
 	return reg
 }
 
-func (n *node) patch(t *testing.T, id, body string, header ...string) api.PatchedWedding {
+func (n *node) patch(t *testing.T, id, body string, header ...string) weddings.PatchedWedding {
 	t.Helper()
-	return into[api.PatchedWedding](t, n.do(t, "PATCH", "/api/weddings/"+id, body, header...))
+	return into[weddings.PatchedWedding](t, n.do(t, "PATCH", "/api/weddings/"+id, body, header...))
 }
 
 // join adds a participant to a wedding, which it creates if necessary.
-func (n *node) join(t *testing.T, id, participant, body string) resource.Participant {
+func (n *node) join(t *testing.T, id, participant, body string) participants.Participant {
 	t.Helper()
 	if n.do(t, "GET", "/api/weddings/"+id, "").status == http.StatusNotFound {
 		n.patch(t, id, `{"timeZone":"UTC"}`)
 	}
-	return into[resource.Participant](t, n.do(t, "PUT", "/api/weddings/"+id+"/participants/"+participant, body))
+	return into[participants.Participant](t, n.do(t, "PUT", "/api/weddings/"+id+"/participants/"+participant, body))
 }
 
 // published returns the type and the channel of each event of a patch.
-func published(w api.PatchedWedding) string {
+func published(w weddings.PatchedWedding) string {
 	var all []string
 	for _, e := range w.Events {
 		all = append(all, e.Type+" "+e.Channel)

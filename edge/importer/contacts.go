@@ -19,7 +19,9 @@ import (
 	contactfile "github.com/wedsync/wedsync/edge/input/contacts"
 	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/directory"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // ContactImport is a list of suppliers, with what is needed to read it.
@@ -65,7 +67,7 @@ type ImportedContact struct {
 
 // contactImporter carries out one import of suppliers.
 type contactImporter struct {
-	Env
+	env
 	report   *ContactImportReport
 	known    knownSuppliers
 	lines    map[string]int            // of the rows so far, by owner and by the key of their email address
@@ -74,10 +76,10 @@ type contactImporter struct {
 	lenient  bool                      // a cell with a mistake is left out, and not its row
 }
 
-// Contacts imports a list of suppliers. It changes nothing in a dry run, or while the report has mistakes.
-func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportReport, error) {
+// importContacts imports a list of suppliers. It changes nothing in a dry run, or while the report has mistakes.
+func importContacts(ctx context.Context, e env, o ContactImport) (*ContactImportReport, error) {
 	report := &ContactImportReport{DryRun: true, Contacts: []ImportedContact{}}
-	t, layout, err := inspectContacts(env, o)
+	t, layout, err := inspectContacts(e, o)
 	if o.Review {
 		report.Layout = &t.Layout
 	}
@@ -85,7 +87,7 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 		report.Mistakes = strings.Split(err.Error(), "\n")
 		return report, nil
 	}
-	im := &contactImporter{Env: env, report: report, lines: map[string]int{}, unsent: map[event.AddressKind]int{}}
+	im := &contactImporter{env: e, report: report, lines: map[string]int{}, unsent: map[event.AddressKind]int{}}
 	im.lenient = o.SkipMistakes
 	if im.lenient {
 		t.Rows = append(t.Rows, t.Partial...)
@@ -107,14 +109,14 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 		return report, nil
 	}
 	if err := eachRow(ctx, report.Contacts, im.store); err != nil {
-		p := *im.ProblemOf(err)
+		p := *op.ProblemOf(err)
 		p.Detail += "; some suppliers may have been imported, and repeating the import does the rest"
 		return nil, &p
 	}
 	report.DryRun = false
-	if o.Review && !t.Layout.Confirmed && env.Caller.Plans() {
-		if err := env.storeLayout(ctx, layout); err != nil {
-			im.note("your choices could not be remembered: %s", im.ProblemOf(err).Detail)
+	if o.Review && !t.Layout.Confirmed && e.Caller.Plans() {
+		if err := e.storeLayout(ctx, layout); err != nil {
+			im.note("your choices could not be remembered: %s", op.ProblemOf(err).Detail)
 		}
 	}
 	return report, nil
@@ -122,7 +124,7 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 
 // inspectContacts parses a list. In a review, it applies the remembered choices, and returns the layout to remember. The only title
 // of that is a checksum, so it fits no file of weddings.
-func inspectContacts(env Env, o ContactImport) (t *contactfile.Table, layout registry.Layout, err error) {
+func inspectContacts(e env, o ContactImport) (t *contactfile.Table, layout registry.Layout, err error) {
 	options := table.Options{Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Review: o.Review}
 	t, err = contactfile.Inspect(o.File, options)
 	if !o.Review {
@@ -130,7 +132,7 @@ func inspectContacts(env Env, o ContactImport) (t *contactfile.Table, layout reg
 	}
 	titles := lists.Map(columnsOf(&t.Layout), func(c ImportColumn) string { return c.Title })
 	layout.Titles = []string{"suppliers " + checksum(strings.Join(titles, "\n"))}
-	for _, remembered := range env.Layouts() {
+	for _, remembered := range e.layouts() {
 		if slices.Equal(remembered.Titles, layout.Titles) {
 			options.Columns = maps.Collect(maps.All(remembered.Fields))
 			maps.Copy(options.Columns, o.Columns)
@@ -174,7 +176,7 @@ func (im *contactImporter) preview(ctx context.Context, t *contactfile.Table) er
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if planned, err := im.previewRow(row); err != nil {
+		if planned, err := im.previewRow(ctx, row); err != nil {
 			im.mistakes = append(im.mistakes, fmt.Sprintf("line %d: %s", row.Line, reasonOf(err)))
 		} else if planned != nil {
 			report.Contacts = append(report.Contacts, *planned)
@@ -203,22 +205,22 @@ func reasonOf(err error) string {
 }
 
 // directory returns the known suppliers. Without access to the weddings, those are the contacts.
-func (im *contactImporter) directory(ctx context.Context) ([]resource.Participant, error) {
+func (im *contactImporter) directory(ctx context.Context) ([]participants.Participant, error) {
 	if im.Caller.Plans() && im.Caller.Has(access.WeddingsRead) {
-		return im.Directory(ctx)
+		return im.Suppliers.All(ctx)
 	}
-	var all []resource.Participant
+	var all []participants.Participant
 	for _, c := range im.Contacts.List(im.Editor, contacts.Query{}) {
 		if facts.Owner(c.Owner).Couple() == "" {
-			all = append(all, resource.Participant{Owner: c.Owner, Name: c.Name, Email: c.First(event.AddressEmail), Mobile: c.First(event.AddressPhone)})
+			all = append(all, participants.Participant{Owner: c.Owner, Name: c.Name, Email: c.First(event.AddressEmail), Mobile: c.First(event.AddressPhone)})
 		}
 	}
 	return all, nil
 }
 
 // previewRow returns nil for a row that is left out with a note.
-func (im *contactImporter) previewRow(row contactfile.Row) (*ImportedContact, error) {
-	if err := im.SanitizeNames(&row.Name, &row.Role); err != nil {
+func (im *contactImporter) previewRow(ctx context.Context, row contactfile.Row) (*ImportedContact, error) {
+	if err := im.Directory.SanitizeNames(&row.Name, &row.Role); err != nil {
 		return nil, err
 	}
 	if utf8.RuneCountInString(row.Name) > maxContactName {
@@ -230,13 +232,13 @@ func (im *contactImporter) previewRow(row contactfile.Row) (*ImportedContact, er
 			return nil, err
 		}
 	}
-	owner, ok := im.ownerOf(row)
+	owner, ok := im.ownerOf(ctx, row)
 	if !ok {
 		return nil, nil
 	}
 	before := im.Contacts.Of(im.Editor, owner)
 	before.Owner = owner
-	c, err := im.complete(before, row)
+	c, err := im.complete(ctx, before, row)
 	if err != nil {
 		return nil, err
 	}
@@ -260,11 +262,11 @@ const (
 )
 
 // ownerOf returns the supplier that a row is. It notes why if the row must be left out.
-func (im *contactImporter) ownerOf(row contactfile.Row) (_ facts.Owner, ok bool) {
+func (im *contactImporter) ownerOf(ctx context.Context, row contactfile.Row) (_ facts.Owner, ok bool) {
 	if row.ID != "" {
-		return im.NewOwner(ownerInCell(row.ID)), true
+		return directory.NewOwner(ctx, ownerInCell(row.ID)), true
 	}
-	p := resource.Participant{Name: row.Name}
+	p := participants.Participant{Name: row.Name}
 	for _, text := range row.Addresses {
 		if kindOfAddress(text) == event.AddressPhone {
 			p.Mobile = text
@@ -273,9 +275,9 @@ func (im *contactImporter) ownerOf(row contactfile.Row) (_ facts.Owner, ok bool)
 		}
 	}
 	candidates := im.known.candidates(p, im.Editor.Country)
-	p = im.Recognize(p, candidates)
-	owner := im.NewOwner(p.Owner)
-	at := slices.IndexFunc(candidates, func(known resource.Participant) bool { return known.SamePerson(&p) })
+	p = im.Suppliers.Recognize(ctx, p, candidates)
+	owner := directory.NewOwner(ctx, p.Owner)
+	at := slices.IndexFunc(candidates, func(known participants.Participant) bool { return known.SamePerson(&p) })
 	first := im.lines[owner.String()]
 	if p.Email != "" {
 		first = cmp.Or(first, im.lines[address.Key(p.Email)])
@@ -318,7 +320,7 @@ func kindOfAddress(text string) event.AddressKind {
 
 // complete returns a contact with those of a row's values that it lacks. A phone number or a preference that cannot be stored is
 // left out with a note.
-func (im *contactImporter) complete(c contacts.Contact, row contactfile.Row) (contacts.Contact, error) {
+func (im *contactImporter) complete(ctx context.Context, c contacts.Contact, row contactfile.Row) (contacts.Contact, error) {
 	c.Name, c.Role = cmp.Or(c.Name, row.Name), cmp.Or(c.Role, row.Role)
 	if err := im.Contacts.Check(im.Editor, c); err != nil {
 		return c, err
@@ -343,7 +345,7 @@ func (im *contactImporter) complete(c contacts.Contact, row contactfile.Row) (co
 		case has != "" && !address.Same(has, text):
 			im.note("line %d: %s keeps the address %s; the file has %s", row.Line, c.Name, has, text)
 		case has != "":
-		case !im.Reaches(kind):
+		case !im.Directory.Reaches(ctx, kind):
 			im.unsent[kind]++
 		default:
 			if err := im.Contacts.Check(im.Editor, more); err == nil {
@@ -367,12 +369,14 @@ func (im *contactImporter) complete(c contacts.Contact, row contactfile.Row) (co
 func (im *contactImporter) store(ctx context.Context, planned ImportedContact) (err error) {
 	switch planned.Action {
 	case ImportCreate:
-		err = im.CreateContact(ctx, planned.contact)
+		_, err = im.Directory.Create(ctx, op.BodyOf(planned.contact))
 	case ImportUpdate:
-		err = im.UpdateContact(ctx, planned.contact)
+		c := &planned.contact
+		change := directory.ContactChange{Name: &c.Name, Role: &c.Role, Language: &c.Language, Prefers: &c.Prefers, Addresses: &c.Addresses}
+		_, err = im.Directory.Change(ctx, directory.ChangeInput{ID: c.ID, IfMatch: op.ETag(c.Revision), Body: change})
 	}
 	if err != nil {
-		p := *im.ProblemOf(err)
+		p := *op.ProblemOf(err)
 		p.Detail = fmt.Sprintf("line %d: %s", planned.Line, p.Detail)
 		return &p
 	}

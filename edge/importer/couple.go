@@ -12,13 +12,15 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // coupleCell names the checksum and the change of the couple's addresses.
 const coupleCell = "coupleEmail"
 
 // compareCouple finds out which addresses the couple is to have. The planner decides if it has others already.
-func (im *importer) compareCouple(r *ImportedRow, w *wedding.Wedding) {
+func (im *importer) compareCouple(ctx context.Context, r *ImportedRow, w *wedding.Wedding) {
 	wanted := r.addresses
 	r.addresses = nil
 	cell := strings.Join(wanted, ", ")
@@ -36,7 +38,7 @@ func (im *importer) compareCouple(r *ImportedRow, w *wedding.Wedding) {
 		r.note("the couple's address %s is left out, because the wedding is %s", cell, r.Status)
 		return
 	}
-	if !im.Reaches(event.AddressEmail) {
+	if !im.Directory.Reaches(ctx, event.AddressEmail) {
 		r.note("the couple's address is left out, because there is no mail account yet; import the file again once there is one")
 		return
 	}
@@ -74,11 +76,11 @@ func (im *importer) storeCouple(ctx context.Context, r *ImportedRow) error {
 	if len(r.addresses) == 0 || r.Pending {
 		return nil
 	}
-	err := im.PutCouple(ctx, r.ID, r.addresses)
-	if err == nil || im.ProblemOf(err).Status >= http.StatusInternalServerError || ctx.Err() != nil {
+	_, err := im.Participants.PutCouple(ctx, op.ForWedding(r.ID, participants.CoupleAddresses{Addresses: r.addresses}))
+	if err == nil || op.ProblemOf(err).Status >= http.StatusInternalServerError || ctx.Err() != nil {
 		return err
 	}
-	r.refusals = append(r.refusals, fmt.Sprintf("line %d: the couple's address is left out: %s", r.Line, im.ProblemOf(err).Detail))
+	r.refusals = append(r.refusals, fmt.Sprintf("line %d: the couple's address is left out: %s", r.Line, op.ProblemOf(err).Detail))
 	delete(r.imported, coupleCell)
 	return nil
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/resource"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 )
 
@@ -34,7 +34,7 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 	all := maps.Clone(r.cells)
 	stale := false // the start is not the file's, so the file's end does not belong to it
 	for _, name := range lists.Distinct(slices.Concat([]string{facts.Couple}, dated, slices.Sorted(maps.Keys(r.cells)))) {
-		c, last := ImportChange{name, valueIn(view, name), resource.PlainValue(r.cells[name])}, w.Imported[name]
+		c, last := ImportChange{name, valueIn(view, name), input.PlainValue(r.cells[name])}, w.Imported[name]
 		if c.New == "" {
 			continue
 		}
@@ -71,7 +71,7 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 	for name, cell := range all { // a new venue would drop the room and the capacity that the file still has
 		d, _ := fact.Named(name)
 		goesWithPlace := d.Within == facts.Place || name == facts.Capacity
-		if goesWithPlace && r.cells[facts.Place] != nil && sameCell(valueIn(view, name), resource.PlainValue(cell)) {
+		if goesWithPlace && r.cells[facts.Place] != nil && sameCell(valueIn(view, name), input.PlainValue(cell)) {
 			r.cells[name] = cell
 		}
 	}
@@ -94,7 +94,7 @@ func valueIn(view *wedding.View, name string) string {
 		return view.Status
 	}
 	if value := view.Facts[name].Value; string(value) != "null" {
-		return resource.PlainValue(value)
+		return input.PlainValue(value)
 	}
 	return ""
 }

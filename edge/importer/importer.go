@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
 )
 
 const (
@@ -24,7 +25,7 @@ const (
 
 // importer carries out one import.
 type importer struct {
-	Env
+	env
 	Import
 	report          *ImportReport
 	planner         bool            // see access.Caller.Plans
@@ -37,18 +38,18 @@ type importer struct {
 	skippedMistakes []string // the mistakes that are left out
 }
 
-// Weddings imports a file of weddings. It changes nothing in a dry run, or while the report is blocked.
-func Weddings(ctx context.Context, env Env, in Import) (_ *ImportReport, err error) {
+// importWeddings imports a file of weddings. It changes nothing in a dry run, or while the report is blocked.
+func importWeddings(ctx context.Context, e env, in Import) (_ *ImportReport, err error) {
 	report := &ImportReport{}
-	im := &importer{Env: env, Import: in, report: report, planner: env.Caller.Plans()}
+	im := &importer{env: e, Import: in, report: report, planner: e.Caller.Plans()}
 	if err := im.preview(ctx); err != nil || im.DryRun || report.Blocked() {
 		return report, err
 	}
 	defer func() {
-		im.Audit(ctx, "wedding.import", "", fmt.Sprintf("%d created, %d updated", report.Created, report.Updated), err)
+		im.Audit.Record(ctx, nil, "wedding.import", "", fmt.Sprintf("%d created, %d updated", report.Created, report.Updated), err)
 	}()
 	if err := eachRow(ctx, report.Weddings, im.apply); err != nil {
-		p := *im.ProblemOf(err)
+		p := *op.ProblemOf(err)
 		p.Detail += "; some weddings may have been imported, and repeating the import does the rest"
 		return nil, &p
 	}
@@ -60,7 +61,7 @@ func Weddings(ctx context.Context, env Env, in Import) (_ *ImportReport, err err
 		report.Notes = append(report.Notes, r.refusals...)
 	}
 	if err := im.remember(ctx); err != nil { // the import itself is complete
-		report.Notes = append(report.Notes, "your choices could not be remembered: "+im.ProblemOf(err).Detail)
+		report.Notes = append(report.Notes, "your choices could not be remembered: "+op.ProblemOf(err).Detail)
 	}
 	return report, nil
 }
@@ -99,7 +100,7 @@ func (im *importer) previewTable(ctx context.Context, t *weddings.Table, mistake
 		})
 	}
 	if len(t.Suppliers) > 0 && im.planner {
-		directory, err := im.Directory(ctx)
+		directory, err := im.Suppliers.All(ctx)
 		if err != nil {
 			return err
 		}
@@ -127,7 +128,7 @@ func (im *importer) inspect(ctx context.Context, choices registry.Layout) (*wedd
 	answers := maps.Collect(maps.All(choices.Answers))
 	maps.Copy(answers, im.Answers)
 	options := weddings.Options{
-		Dates: choices.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: choices.Fields, TimeZone: cmp.Or(im.TimeZone, im.Settings().TimeZone),
+		Dates: choices.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: choices.Fields, TimeZone: cmp.Or(im.TimeZone, im.settings().TimeZone),
 		IDFrom: im.IDFrom, WithoutIDs: true, Basic: im.Basic, Exact: im.Exact,
 		Answers: answers, Skip: im.Skip, Lenient: im.skipsMistakes(), Year: im.Now().Year(),
 		Review: im.Step != "", Stored: im.isStored, Done: ctx.Done(),

@@ -25,7 +25,7 @@ func (im *importer) preview(ctx context.Context) error {
 	}
 	im.choices = registry.Layout{Fields: im.Columns, Dates: im.Dates}
 	t, mistakes := im.inspect(ctx, im.choices)
-	layouts := im.Layouts()
+	layouts := im.layouts()
 	at := slices.IndexFunc(layouts, func(l registry.Layout) bool { return fits(l, titlesOf(t)) })
 	if at < 0 || !im.remembers() {
 		return im.previewTable(ctx, t, mistakes)
@@ -140,8 +140,8 @@ func (im *importer) remember(ctx context.Context) error {
 }
 
 // storeLayout replaces the layouts that fit the same titles.
-func (env Env) storeLayout(ctx context.Context, layout registry.Layout) error {
-	err := env.ChangeStored(ctx, func(s *registry.Stored) error {
+func (e env) storeLayout(ctx context.Context, layout registry.Layout) error {
+	err := e.Registry.Settings.Change(ctx, e.Caller.Agency(), func(s *registry.Stored) error {
 		s.Layouts = slices.Insert(slices.DeleteFunc(s.Layouts, func(l registry.Layout) bool { return fits(l, layout.Titles) }), 0, layout)
 		s.Layouts = s.Layouts[:min(len(s.Layouts), layoutsKept)]
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 )
 
@@ -32,7 +33,7 @@ func (im *importer) recognize(ctx context.Context) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	entries, err := im.Entries(ctx)
+	entries, err := visible.Entries(ctx, im.Weddings, wedding.Query{}, false)
 	byCouple, byDay, claimed := map[string][]*wedding.Entry{}, map[string][]*wedding.Entry{}, map[string]bool{}
 	for _, r := range im.report.Weddings {
 		claimed[r.ID] = true
@@ -45,7 +46,7 @@ func (im *importer) recognize(ctx context.Context) error {
 		couple := strings.Join(weddingid.NamesIn(r.Couple), " ")
 		r.ID = im.derivedID(r.Couple, r.day())
 		same := slices.DeleteFunc(slices.Clone(byCouple[couple]), func(e *wedding.Entry) bool { return e.Day() != r.day() })
-		if own := im.Entry(r.ID); own != nil && len(same) != 1 {
+		if own := im.entry(r.ID); own != nil && len(same) != 1 {
 			same = []*wedding.Entry{own}
 		}
 		if len(same) == 1 {
@@ -64,7 +65,7 @@ func (im *importer) recognize(ctx context.Context) error {
 			}
 			place, read := places[e.ID]
 			if !read {
-				w, _, failed := im.ReadWedding(ctx, e.ID)
+				w, _, failed := visible.FindWedding(ctx, im.Weddings, e.ID)
 				if failed != nil {
 					continue // it has just been erased
 				}
@@ -125,10 +126,10 @@ func (im *importer) resolveRow(ctx context.Context, r *ImportedRow) error {
 	if !r.hasID {
 		return nil
 	}
-	if err := im.ResolveID(ctx, &r.ID, r.kind); err != nil || r.kind == event.BareID {
+	if err := visible.ResolveWedding(ctx, im.Weddings, &r.ID, r.kind); err != nil || r.kind == event.BareID {
 		return err
 	}
-	switch found, _, err := im.ReadWedding(ctx, r.ID); {
+	switch found, _, err := visible.FindWedding(ctx, im.Weddings, r.ID); {
 	case errors.Is(err, facts.ErrNotFound):
 		return nil
 	case err != nil:
@@ -138,7 +139,7 @@ func (im *importer) resolveRow(ctx context.Context, r *ImportedRow) error {
 	default:
 		r.ID = weddingid.OfCouple(r.ID, r.Couple, found, im.Weddings.Lookup)
 	}
-	return im.ResolveID(ctx, &r.ID, r.kind) // an agency creates weddings under its own IDs
+	return visible.ResolveWedding(ctx, im.Weddings, &r.ID, r.kind) // an agency creates weddings under its own IDs
 }
 
 // kindOf returns the kind of an ID in the file, according to the title of its column.
@@ -168,7 +169,7 @@ func (im *importer) derivedID(couple, day string) string {
 // isStored implements [weddings.Options.Stored].
 func (im *importer) isStored(id, couple, day string) bool {
 	if id == "" {
-		return im.Entry(im.derivedID(couple, day)) != nil
+		return im.entry(im.derivedID(couple, day)) != nil
 	}
-	return im.Entry(id) != nil || im.Entry(event.AgencyID(im.Caller.Agency(), id)) != nil
+	return im.entry(id) != nil || im.entry(event.AgencyID(im.Caller.Agency(), id)) != nil
 }

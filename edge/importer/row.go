@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -16,8 +17,11 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/edge/input/weddings"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	service "github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // What an import does with a row.
@@ -54,7 +58,7 @@ type ImportedRow struct {
 	addresses []string // the couple's; after compare, those to store, or nil
 	wedding   string   // the ID, unless that is an alias
 	version   uint64
-	joins     []resource.Participant
+	joins     []participants.Participant
 	leaves    []string
 	imported  map[string]string // the wedding's new checksums; nil if they stay
 	begun     map[string]string // its checksums while the suppliers in joins are added
@@ -104,7 +108,7 @@ func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	} else if err != nil {
 		return err
 	}
-	w, viewer, err := im.ReadWedding(ctx, r.ID)
+	w, viewer, err := visible.FindWedding(ctx, im.Weddings, r.ID)
 	exists := err == nil
 	if errors.Is(err, facts.ErrNotFound) {
 		w, err = wedding.New(r.ID), nil
@@ -128,18 +132,21 @@ func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	before := w.View(viewer)
 	im.compareFacts(r, w, before)
 	im.compareSuppliers(ctx, r, w)
-	im.compareCouple(r, w)
+	im.compareCouple(ctx, r, w)
 	changed := len(r.joins)+len(r.leaves)+len(r.addresses) > 0
 	r.status = before.Status
 	var messages []ImportMessage
 	if len(r.cells) > 0 {
-		out, err := im.Preview(ctx, r.ID, r.cells, im.Step != "")
+		out, err := im.Facts.Patch(ctx, service.PatchInput{ID: r.ID, DryRun: true, Messages: im.Step != "", Body: r.cells})
 		if err != nil {
-			return im.refuse(r, im.ProblemOf(err))
+			return im.refuse(r, op.ProblemOf(err))
 		}
-		r.Deliveries, r.Proposed, changed = r.Deliveries+out.Deliveries, out.Proposed, changed || out.Version != r.version
+		r.Deliveries, r.Proposed, changed = r.Deliveries+len(out.Notified), out.Proposed, changed || out.Version != r.version
 		r.showResult(before, &out.View)
-		r.status, messages = out.Status, out.Messages
+		r.status = out.Status
+		for _, m := range out.Messages {
+			messages = append(messages, ImportMessage{Participant: m.Participant, Address: m.Recipient, About: cmp.Or(m.Subject, m.Text)})
+		}
 	}
 	if im.Step != "" {
 		im.planMessages(r, w, messages)
@@ -181,7 +188,7 @@ func (r *ImportedRow) doubt(format string, args ...any) {
 // alreadyApplied reports whether the wedding has got a row's cells since compare, from an interrupted or concurrent
 // import. It sets r.Pending if they are published but not saved.
 func (im *importer) alreadyApplied(ctx context.Context, r *ImportedRow) bool {
-	applied, pending := im.HasChanges(ctx, r.ID, r.cells)
+	applied, pending := im.Facts.HasChanges(ctx, r.ID, r.cells)
 	r.Pending = pending
 	return applied
 }
@@ -194,21 +201,24 @@ func (im *importer) apply(ctx context.Context, r *ImportedRow) error {
 	end := im.Weddings.BeginEdit(r.ID)
 	defer end()
 	for len(r.cells) > 0 {
-		pending, err := im.Patch(ctx, r.ID, r.version, r.cells, im.report.Created+im.report.Updated > 1, im.Step == stepStore)
+		out, err := im.Facts.Patch(ctx, service.PatchInput{
+			ID: r.ID, IfMatch: op.ETag(r.version), Body: r.cells,
+			Together: true, Combine: im.report.Created+im.report.Updated > 1, Silent: im.Step == stepStore,
+		})
 		if err == nil {
-			r.Pending = pending
+			r.Pending = out.Pending
 			break
 		}
-		if im.ProblemOf(err).Code == problem.PreconditionFailed && im.alreadyApplied(ctx, r) {
+		if op.ProblemOf(err).Code == problem.PreconditionFailed && im.alreadyApplied(ctx, r) {
 			break
 		}
-		if im.ProblemOf(err).Retry <= 0 || ctx.Err() != nil {
+		if op.ProblemOf(err).Retry <= 0 || ctx.Err() != nil {
 			return fmt.Errorf("line %d: %w", r.Line, err)
 		}
 		backoff.Sleep(ctx, time.Second)
 	}
 	for _, id := range r.leaves {
-		if err := im.RemoveParticipant(ctx, r.ID, id); err != nil {
+		if err := im.Participants.Remove(ctx, participants.RemoveInput{ID: r.ID, Participant: id}); err != nil {
 			return err
 		}
 	}

@@ -3,20 +3,20 @@ package importer
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/input/weddings"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // supplierCell, followed by an owner, names a supplier's checksum.
@@ -28,9 +28,9 @@ const joining = "joining"
 // roster is a wedding's suppliers while those of a row are compared with them.
 type roster struct {
 	wedding *wedding.Wedding
-	present []resource.Participant
-	byName  []resource.Participant // in this wedding, a name is enough to recognize a supplier
-	listed  map[string]bool        // the IDs and the keys of the checksums of those in the row
+	present []participants.Participant
+	byName  []participants.Participant // in this wedding, a name is enough to recognize a supplier
+	listed  map[string]bool            // the IDs and the keys of the checksums of those in the row
 }
 
 func supplierKey(owner facts.Owner, role string) string {
@@ -49,10 +49,10 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 	r.begun = maps.Collect(maps.All(w.Imported))
 	t := &roster{wedding: w, listed: map[string]bool{}}
 	for _, p := range w.Participants.Active() {
-		t.present, t.byName = append(t.present, im.ParticipantView(ctx, w, p)), append(t.byName, resource.Participant{Name: p.Name, Role: p.OwnRole(), Owner: p.Owner})
+		t.present, t.byName = append(t.present, im.Participants.View(ctx, w, p)), append(t.byName, participants.Participant{Name: p.Name, Role: p.OwnRole(), Owner: p.Owner})
 	}
 	for _, s := range r.suppliers {
-		im.compareSupplier(r, t, s)
+		im.compareSupplier(ctx, r, t, s)
 	}
 	for _, p := range w.Participants.Active() {
 		switch key := supplierKey(p.Owner, p.OwnRole()); {
@@ -79,16 +79,16 @@ func (im *importer) askAboutMissing(r *ImportedRow, p *team.Participant, key str
 }
 
 // recognizeSupplier returns the participant that a row's supplier would be.
-func (im *importer) recognizeSupplier(r *ImportedRow, t *roster, s weddings.Supplier) resource.Participant {
-	p := resource.Participant{Name: s.Name, Role: s.Role, Email: s.Email, Phone: s.Phone}
-	if _, err := address.ParsePhone(s.Phone, im.Settings().Country); err == nil && s.Email == "" {
+func (im *importer) recognizeSupplier(ctx context.Context, r *ImportedRow, t *roster, s weddings.Supplier) participants.Participant {
+	p := participants.Participant{Name: s.Name, Role: s.Role, Email: s.Email, Phone: s.Phone}
+	if _, err := address.ParsePhone(s.Phone, im.settings().Country); err == nil && s.Email == "" {
 		p.Mobile = s.Phone
 	}
-	p = im.Recognize(p, slices.Concat(t.present, t.byName, im.known.candidates(p, im.Settings().Country)))
-	if !im.Reaches(event.AddressPhone) { // it stays the number to call
+	p = im.Suppliers.Recognize(ctx, p, slices.Concat(t.present, t.byName, im.known.candidates(p, im.settings().Country)))
+	if !im.Directory.Reaches(ctx, event.AddressPhone) { // it stays the number to call
 		p.Mobile = ""
 	}
-	if p.Email != "" && !im.Reaches(event.AddressEmail) {
+	if p.Email != "" && !im.Directory.Reaches(ctx, event.AddressEmail) {
 		p.Email = ""
 		if !s.Cancelled {
 			r.doubt("%s is added without the address %s, because there is no mail account yet; import the file again once there is one", s.Name, s.Email)
@@ -97,25 +97,25 @@ func (im *importer) recognizeSupplier(r *ImportedRow, t *roster, s weddings.Supp
 	return p
 }
 
-func (im *importer) compareSupplier(r *ImportedRow, t *roster, s weddings.Supplier) {
-	p := im.recognizeSupplier(r, t, s)
+func (im *importer) compareSupplier(ctx context.Context, r *ImportedRow, t *roster, s weddings.Supplier) {
+	p := im.recognizeSupplier(ctx, r, t, s)
 	key, sum := supplierKey(p.Owner, s.Role), checksum(fmt.Sprint(p.Name, p.Email, p.Mobile, p.Phone, s.Cancelled))
-	at := slices.IndexFunc(t.present, func(other resource.Participant) bool {
+	at := slices.IndexFunc(t.present, func(other participants.Participant) bool {
 		return other.SamePerson(&p) && (other.Role == p.Role || team.SameRole(other.Role, p.Role))
 	})
 	if at < 0 {
-		at = slices.IndexFunc(t.present, func(other resource.Participant) bool { return other.SamePerson(&p) && !t.listed[other.ID] })
+		at = slices.IndexFunc(t.present, func(other participants.Participant) bool { return other.SamePerson(&p) && !t.listed[other.ID] })
 	}
 	c, last := ImportChange{Field: "supplier", New: describeWedding(p.Name, p.Role, p.Email)}, r.imported[key]
 	r.imported[key], t.listed[key], p.ID = sum, true, p.FreeID(t.present)
-	was := resource.Participant{}
+	was := participants.Participant{}
 	if at >= 0 {
 		was = t.present[at]
 		p.ID, p.Phone, t.listed[was.ID] = was.ID, cmp.Or(p.Phone, was.Phone), true
 		c.Old = describeWedding(was.Name, was.Role, was.Email)
 	}
 	readdressed := at >= 0 && p.Email != "" && !address.Same(was.Email, p.Email)
-	unfinished := last == joining || at >= 0 && im.lacksFirstContact(t.wedding, p)
+	unfinished := last == joining || at >= 0 && im.lacksFirstContact(ctx, t.wedding, p)
 	samePhone := was.Phone == p.Phone || address.Same(was.Mobile, p.Phone)
 	sameDetails := was.Name == p.Name && samePhone
 	edited := im.export && at >= 0 && (readdressed || !samePhone || was.Role != p.Role || cmp.Or(was.Name, was.Email) != p.Name)
@@ -154,16 +154,18 @@ func (im *importer) compareSupplier(r *ImportedRow, t *roster, s weddings.Suppli
 }
 
 // checkNames makes a name or a role that the API refuses a mistake of its row, so that the import stops before it has begun.
-func (im *importer) checkNames(r *ImportedRow, p resource.Participant) {
-	if err := im.SanitizeNames(&p.Name, &p.Role); err != nil {
+func (im *importer) checkNames(r *ImportedRow, p participants.Participant) {
+	if err := im.Directory.SanitizeNames(&p.Name, &p.Role); err != nil {
 		r.mistake = fmt.Sprintf("the supplier %.40q: %v", p.Name, err)
-	} else if n := utf8.RuneCountInString(p.Name); n > fact.MaxChars {
-		r.mistake = fmt.Sprintf("the supplier %.40q has a name of %d characters; shorten it to %d", p.Name, n, fact.MaxChars)
+	} else if n := utf8.RuneCountInString(p.Name); n > maxContactName {
+		r.mistake = fmt.Sprintf("the supplier %.40q has a name of %d characters; shorten it to %d", p.Name, n, maxContactName)
+	} else if n := utf8.RuneCountInString(p.Role); n > maxContactRole {
+		r.mistake = fmt.Sprintf("the supplier %.40q has a role of %d characters; shorten it to %d", p.Name, n, maxContactRole)
 	}
 }
 
 // asksToReturn asks whether a supplier in an export, who has since been removed, is to be added again.
-func (im *importer) asksToReturn(r *ImportedRow, p resource.Participant, s weddings.Supplier) bool {
+func (im *importer) asksToReturn(r *ImportedRow, p participants.Participant, s weddings.Supplier) bool {
 	return im.export && !s.Cancelled && im.ask(r, ImportQuestion{
 		ID: r.questionID("again." + p.ID), Text: fmt.Sprintf("Line %d: %s was removed from this wedding. Add them again?", r.Line, p.Name),
 		Choices: []ImportChoice{{"wedsync", "No"}, {"file", "Yes, and send the details"}},
@@ -172,7 +174,7 @@ func (im *importer) asksToReturn(r *ImportedRow, p resource.Participant, s weddi
 }
 
 // countIntroduction counts the message to a supplier who joins, or says that the supplier has no address.
-func (im *importer) countIntroduction(r *ImportedRow, p *resource.Participant, s weddings.Supplier) {
+func (im *importer) countIntroduction(r *ImportedRow, p *participants.Participant, s weddings.Supplier) {
 	if r.Status == facts.Cancelled {
 		r.note("%s is added, but is not notified, because the wedding is cancelled", s.Name)
 		return
@@ -185,14 +187,18 @@ func (im *importer) countIntroduction(r *ImportedRow, p *resource.Participant, s
 }
 
 // join stores a supplier. A value that is refused is left out, unless the import stops at mistakes.
-func (im *importer) join(ctx context.Context, r *ImportedRow, p resource.Participant) error {
+func (im *importer) join(ctx context.Context, r *ImportedRow, p participants.Participant) error {
 	optional := map[string]*string{"email": &p.Email, "mobile": &p.Mobile, "phone": &p.Phone}
 	for {
-		err := im.PutParticipant(ctx, r.ID, p, im.Step != stepStore)
-		wrong, ok := errors.AsType[*event.FieldError](err)
-		if !ok || optional[wrong.Field] == nil || !im.skipsMistakes() {
+		_, err := im.Participants.Store(ctx, participants.PutInput{ID: r.ID, Participant: p.ID, Notify: strconv.FormatBool(im.Step != stepStore), Body: p})
+		if err == nil || !im.skipsMistakes() {
 			return err
 		}
+		invalid := op.ProblemOf(err).Errors
+		if len(invalid) == 0 || optional[invalid[0].Field] == nil {
+			return err
+		}
+		wrong := invalid[0]
 		r.refusals = append(r.refusals, fmt.Sprintf("line %d: the %s of %s is left out: %s", r.Line, wrong.Field, p.Name, wrong.Reason))
 		*optional[wrong.Field] = ""
 		delete(optional, wrong.Field)

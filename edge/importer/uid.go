@@ -5,7 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 )
 
@@ -23,12 +25,12 @@ func (im *importer) recognizeEntries(ctx context.Context) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	entries, err := im.Entries(ctx)
+	entries, err := visible.Entries(ctx, im.Weddings, wedding.Query{}, false)
 	if err != nil {
 		return err
 	}
 	for _, entry := range entries {
-		w, _, err := im.ReadWedding(ctx, entry.ID)
+		w, _, err := visible.FindWedding(ctx, im.Weddings, entry.ID)
 		if errors.Is(err, facts.ErrNotFound) { // it has just been erased
 			continue
 		}

@@ -37,7 +37,7 @@ func (p *Portal) showCalendar(v *visit) (http.Handler, error) {
 
 // baseURL returns the node's public URL.
 func (v *visit) baseURL() string {
-	return cmp.Or(strings.TrimRight(v.portal.cfg.URL, "/"), v.portal.cfg.API.Settings().URL, schemeOf(v.Request)+"://"+v.Host)
+	return cmp.Or(strings.TrimRight(v.portal.cfg.URL, "/"), v.portal.cfg.API.Settings.Installation().URL, schemeOf(v.Request)+"://"+v.Host)
 }
 
 // schemeOf returns the URL scheme that the browser used.

@@ -19,7 +19,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 // The calendar page links directly to Google's consent page, because the content security policy would block a form that redirects
@@ -45,8 +47,8 @@ const (
 
 // googleCard is the view model of the guest's Google calendar.
 type googleCard struct {
-	link   string           // to the consent page; empty if the guest cannot connect one
-	system *api.Integration // nil if none is connected
+	link   string                    // to the consent page; empty if the guest cannot connect one
+	system *integrations.Integration // nil if none is connected
 }
 
 // stopped reports whether the calendar is no longer updated, although the planner has not switched it off.
@@ -63,7 +65,7 @@ func (v *visit) googleCard() (card googleCard, err error) {
 	card.link = v.consent(base64.RawURLEncoding.EncodeToString(state)).URL()
 	all, err := v.systems()
 	for i, in := range all {
-		if in.Vendor == gcal.Vendor && maps.Equal(in.Owner, v.invited.Owner) && api.SettingTexts(in.Settings)["client_id"] == "" {
+		if in.Vendor == gcal.Vendor && maps.Equal(in.Owner, v.invited.Owner) && integrations.SettingTexts(in.Settings)["client_id"] == "" {
 			card.system = &all[i]
 		}
 	}
@@ -144,7 +146,7 @@ func (v *visit) connectGoogle() error {
 	}
 	former := ""
 	if card.system != nil {
-		former = api.SettingTexts(card.system.Settings)["calendar_id"]
+		former = integrations.SettingTexts(card.system.Settings)["calendar_id"]
 	}
 	query := v.URL.Query()
 	grant, err := v.consent(query.Get("state")).Finish(ctx, query.Get("code"), former, strings.TrimSuffix(v.say("Weddings")+" · "+v.page.Name, " · "), v.now())
@@ -153,21 +155,21 @@ func (v *visit) connectGoogle() error {
 	}
 	secrets := map[string]event.Secret{"refresh_token": grant.Refresh}
 	if grant.CalendarID == former {
-		if err = cmp.Or(v.SetSecrets(ctx, card.system.ID, secrets), v.tryNow(&system{Integration: *card.system})); err == nil {
-			_, err = v.ReplayMany(ctx, api.DeadFilter{Integration: card.system.ID}, 0, lettersShown, false)
+		if err = cmp.Or(op.Err(v.Integrations.SetSecrets(ctx, integrations.SecretsInput{ID: card.system.ID, Body: secrets})), v.tryNow(&system{Integration: *card.system})); err == nil {
+			_, err = v.Deliveries.ReplayMany(ctx, op.BodyOf(deliveries.ReplayManyInputBody{DeadFilter: deliveries.DeadFilter{Integration: card.system.ID}, Limit: lettersShown}))
 		}
 		return err
 	}
 	if card.system != nil {
 		err = v.makeRoomInGoogle(card)
 	}
-	var made api.Integration
+	var made integrations.Integration
 	if err == nil {
 		settings, _ := json.Marshal(map[string]string{"calendar_id": grant.CalendarID, "language": string(v.lang)}) // strings always encode
-		made, err = v.Create(ctx, api.Integration{Vendor: gcal.Vendor, Settings: settings})
+		made, err = v.Integrations.Create(ctx, op.BodyOf(integrations.Integration{Vendor: gcal.Vendor, Settings: settings}))
 	}
 	if err == nil {
-		err = v.SetSecrets(ctx, made.ID, secrets)
+		err = op.Err(v.Integrations.SetSecrets(ctx, integrations.SecretsInput{ID: made.ID, Body: secrets}))
 	}
 	if err == nil {
 		err = v.applyPreferences(made.ID, calendarPreferences())
@@ -175,7 +177,7 @@ func (v *visit) connectGoogle() error {
 	if err != nil {
 		_ = grant.Disconnect(ctx, v.now()) // the guest is told that it has failed, and a repeat starts afresh
 		if made.ID != "" {
-			_ = v.Unsubscribe(ctx, made.ID)
+			_ = v.Guests.Unsubscribe(ctx, made.ID)
 		}
 	}
 	return err
@@ -191,7 +193,7 @@ func calendarPreferences() contacts.Preferences {
 
 // disconnectGoogle deletes an integration with its calendar. If Google does not delete the calendar, it stays connected.
 func (v *visit) disconnectGoogle(id string) error {
-	err := v.Unsubscribe(v.Context(), id)
+	err := v.Guests.Unsubscribe(v.Context(), id)
 	if err != nil { // its mappings are deleted first
 		err = errors.Join(err, v.applyPreferences(id, calendarPreferences()))
 	}
@@ -199,12 +201,12 @@ func (v *visit) disconnectGoogle(id string) error {
 }
 
 // abandonGoogle deletes an integration without calling Google, so its calendar stays there and its token is only forgotten.
-func (v *visit) abandonGoogle(in api.Integration) error {
+func (v *visit) abandonGoogle(in integrations.Integration) error {
 	in.Disabled, in.Revision = true, 0
-	if _, err := v.Put(v.Context(), in); err != nil {
+	if _, err := v.Integrations.Put(v.Context(), integrations.PutInput{ID: in.ID, Body: in}); err != nil {
 		return err
 	}
-	return v.Unsubscribe(v.Context(), in.ID)
+	return v.Guests.Unsubscribe(v.Context(), in.ID)
 }
 
 // makeRoomInGoogle deletes the integration that a new calendar replaces. If its calendar still works, that is in another account.
@@ -212,7 +214,7 @@ func (v *visit) abandonGoogle(in api.Integration) error {
 func (v *visit) makeRoomInGoogle(card googleCard) error {
 	works := false
 	if !card.stopped() {
-		attempt, err := v.Test(v.Context(), card.system.ID) // its entry is deleted with the calendar
+		attempt, err := v.Integrations.Test(v.Context(), integrations.TestInput{ID: card.system.ID}) // its entry is deleted with the calendar
 		works = err == nil && attempt.Verdict == string(event.Delivered)
 	}
 	if works && v.disconnectGoogle(card.system.ID) == nil {

@@ -49,10 +49,9 @@ type Owners interface {
 }
 
 var (
-	_ CalendarBucket  = (*buckets.Bucket)(nil)
-	_ Owners          = (*registry.Registry)(nil)
-	_ api.Calendars   = (*Calendars)(nil)
-	_ api.PortalStore = (*Calendars)(nil)
+	_ CalendarBucket = (*buckets.Bucket)(nil)
+	_ Owners         = (*registry.Registry)(nil)
+	_ api.Calendars  = (*Calendars)(nil)
 )
 
 // Calendars stores the channels and the feed URL of each owner who has used the portal, and lists the owner's

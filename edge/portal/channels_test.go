@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/guests"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -112,7 +114,7 @@ func TestNewestLinkReplacesChannels(t *testing.T) {
 	n.admin(t, "PUT", "/api/mappings/by-planner", `{"pattern":"venue:3","targets":[{"integration":"planned"}]}`)
 
 	// The admin page's link changes nothing.
-	_, err := n.api.As(n.caller, &http.Request{}).PortalLink(t.Context(), map[string]string{"supplierId": "51"}, n.url)
+	_, err := n.api.Guests.CreateLink(op.WithCaller(t.Context(), op.Caller{Caller: n.caller}), guests.ViewOnlyLink(map[string]string{"supplierId": "51"}, n.url))
 	must(t, err)
 	// Neither does a link that is refused.
 	if status, _ := n.call(t, adminKey, "POST", "/api/portal-links", `{"owner":{"supplierId":"51"},"channels":["couple:*"]}`); status != http.StatusUnprocessableEntity {

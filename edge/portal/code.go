@@ -19,8 +19,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/guests"
 )
 
 // Codes stores the confirmation codes that were sent. [buckets.Bucket] implements it.
@@ -45,7 +45,7 @@ const (
 type pendingContact struct {
 	V     int                  `json:"v"`
 	Owner map[string]string    `json:"owner,omitempty"`
-	Told  api.Told             `json:"told"`
+	Told  guests.Told          `json:"told"`
 	Wish  contacts.Preferences `json:"wish"`
 	Code  string               `json:"code,omitempty"`  // empty if no code is valid
 	Spent string               `json:"spent,omitempty"` // the code that was already accepted
@@ -100,8 +100,8 @@ func (p *Portal) sendCode(v *visit, a contacts.Account, form *contactForm) strin
 		return tryAgain
 	}
 	n, _ := rand.Int(rand.Reader, big.NewInt(1_000_000)) // crypto/rand never fails
-	to, code := api.Told{Account: a.ID, Address: form.address, Language: string(v.lang), TimeZone: form.preferences.Zone, Sender: v.page.Name}, fmt.Sprintf("%06d", n)
-	attempt, err := v.SendCode(v.Context(), to, code, v.say("Enter this code on the page where you requested it. If you did not request it, you can ignore this message."))
+	to, code := guests.Told{Account: a.ID, Address: form.address, Language: string(v.lang), TimeZone: form.preferences.Zone, Sender: v.page.Name}, fmt.Sprintf("%06d", n)
+	attempt, err := v.Guests.SendCode(v.Context(), to, code, v.say("Enter this code on the page where you requested it. If you did not request it, you can ignore this message."))
 	switch {
 	case atLimit(err):
 		form.status = http.StatusTooManyRequests
@@ -186,7 +186,7 @@ func (one *pendingContact) isFor(c contacts.Subscription) bool {
 // storeContact stores a verified address, or renews the same one.
 func (v *visit) storeContact(one *pendingContact) error {
 	patterns := v.invited.Patterns()
-	id, err := v.ConfirmAddress(v.Context(), one.Told, patterns, one.Wish)
+	id, err := v.Guests.ConfirmAddress(v.Context(), one.Told, patterns, one.Wish)
 	if err != nil {
 		return err
 	}

@@ -13,9 +13,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/window"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/guests"
 )
 
 const (
@@ -36,7 +36,7 @@ type link struct {
 	wedding  *wedding.Wedding
 	person   string
 	methods  []tracking.Method // that reach the person
-	page     api.PortalPage
+	page     guests.PortalPage
 }
 
 // linked wraps a handler that needs a token.
@@ -47,7 +47,7 @@ func (p *Portal) linked(h func(http.ResponseWriter, *link)) http.Handler {
 		w.Header().Set("X-Robots-Tag", "noindex, nofollow")
 		ctx, cancel := context.WithTimeout(r.Context(), linkTimeout)
 		defer cancel()
-		l := &link{Request: r.WithContext(ctx), lang: langFor(r), weddings: p.cfg.API.EngineWeddings()}
+		l := &link{Request: r.WithContext(ctx), lang: langFor(r), weddings: p.cfg.API.StoredWeddings()}
 		l.Body = http.MaxBytesReader(w, r.Body, maxForm)
 		l.token = strings.TrimRight(r.PathValue("token"), ".,;!)") // some apps make the end of the sentence part of a link
 		if err := l.open(); err != nil {
@@ -78,7 +78,7 @@ func (p *Portal) dress(w http.ResponseWriter, l *link) {
 	l.methods = methodsOf(l.weddings.Directory(), l.wedding, l.person)
 	var own lang
 	for _, m := range l.methods {
-		page := p.cfg.API.PageFor(l.wedding.Agency, m.Integration)
+		page := p.cfg.API.Guests.PageFor(l.wedding.Agency, m.Integration)
 		l.page.Name, l.page.Logo, l.page.Color = cmp.Or(l.page.Name, page.Name), cmp.Or(l.page.Logo, page.Logo), cmp.Or(l.page.Color, page.Color)
 		own = cmp.Or(own, langOf(page.Language))
 	}
@@ -146,7 +146,7 @@ func (p *Portal) refuseLink(w http.ResponseWriter, r *http.Request, err error) {
 }
 
 func (p *Portal) sendLinkNote(w http.ResponseWriter, r *http.Request, status int, title, text string) {
-	p.send(w, r, status, linkLayout(p, langFor(r), title, api.PortalPage{}, note(title, text)))
+	p.send(w, r, status, linkLayout(p, langFor(r), title, guests.PortalPage{}, note(title, text)))
 }
 
 // expired reports whether the wedding was too long ago. A date that looks like a typing error does not end a link.

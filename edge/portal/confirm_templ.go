@@ -9,10 +9,10 @@ package portal
 import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
-import "github.com/wedsync/wedsync/edge/api"
+import "github.com/wedsync/wedsync/edge/service/guests"
 
 // linkLayout is the layout of the pages that a message's link opens.
-func linkLayout(p *Portal, l lang, title string, page api.PortalPage, body templ.Component) templ.Component {
+func linkLayout(p *Portal, l lang, title string, page guests.PortalPage, body templ.Component) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -167,13 +167,12 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	n.types, err = eventtypes.Open(t.Context(), buckets["config"], nil, zerolog.Nop())
 	must(t, err)
 	t.Cleanup(n.types.Close)
-	a, err := api.New(api.Config{
+	a := apitest.New(api.Config{
 		EventTypes: n.types, Analytics: n.analytics,
-		Keys: keys, Answers: buckets["answers"], Publisher: n.ingest, History: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
-		Dead: n.journal, Integrations: n.registry, Controls: n.registry, Mappings: n.registry, Engine: n.engine, Auditor: n, Node: "n1",
+		Keys: keys, Answers: buckets["answers"], Publisher: n.ingest, Log: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
+		Registry: n.registry, Engine: n.engine, Weddings: n.engine.Weddings(), Contacts: n.engine.Contacts(), Auditor: n, Node: "n1",
 		Portal: api.PortalConfig{Guests: sessions, Calendars: n.calendars},
 	})
-	must(t, err)
 	n.api = a
 	n.caller, err = keys.Find(adminKey)
 	must(t, err)

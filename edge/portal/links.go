@@ -49,7 +49,7 @@ func (p *Portal) mailLinks(w http.ResponseWriter, l *link) {
 
 func (p *Portal) sendLinks(l *link, to tracking.Method) error {
 	supplier := l.wedding.Participants.ParticipantsOf(l.person)[0]
-	entries, err := p.cfg.API.WeddingsOf(l.Context(), l.wedding, supplier)
+	entries, err := p.cfg.API.Guests.WeddingsOf(l.Context(), l.wedding, supplier)
 	if err != nil {
 		return err
 	}
@@ -71,5 +71,5 @@ func (p *Portal) sendLinks(l *link, to tracking.Method) error {
 	if len(lines) == 0 {
 		lines = []string{l.say("You have no upcoming weddings.")}
 	}
-	return p.cfg.API.MailLinks(l.Context(), to, string(l.lang), strings.Join(lines, "\n\n"))
+	return p.cfg.API.Guests.MailLinks(l.Context(), to, string(l.lang), strings.Join(lines, "\n\n"))
 }

@@ -10,7 +10,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 const notifyPath = "/portal/notify"
@@ -18,7 +20,7 @@ const notifyPath = "/portal/notify"
 // choices returns the event types that a guest can choose from, with custom types last.
 func (v *visit) choices() []topic {
 	all := v.topics()
-	for _, t := range v.OwnTypes() {
+	for _, t := range v.Channels.OwnTypes() {
 		if !slices.ContainsFunc(all, func(h topic) bool { return h.kind == t.Name }) {
 			all = append(all, topic{t.Name, t.Title, t.Description})
 		}
@@ -53,7 +55,7 @@ func readPreferences(r *http.Request) contacts.Preferences {
 
 // contacts returns the guest's addresses.
 func (v *visit) contacts() ([]contacts.Subscription, error) {
-	all, err := v.Subscriptions(v.Context())
+	all, err := v.Guests.Subscriptions(v.Context())
 	for i := range all {
 		if len(all[i].Types) == 0 {
 			all[i].Types = v.allKinds()
@@ -94,7 +96,7 @@ func (p *Portal) showContactsWith(v *visit, status int, form contactForm) (http.
 	if err != nil {
 		return nil, err
 	}
-	healths, _ := v.Healths(v.Context()) // the page is still useful without health data
+	healths, _ := op.Items(v.Integrations.Healths(v.Context(), integrations.HealthFilter{Limit: op.NoLimit})) // the page is still useful without health data
 	unmapped := map[string]bool{}
 	for _, h := range healths {
 		unmapped[h.Integration] = h.Condition == event.ConditionUnmapped
@@ -103,7 +105,7 @@ func (p *Portal) showContactsWith(v *visit, status int, form contactForm) (http.
 	if err != nil {
 		return nil, err
 	}
-	return v.show(status, v.say("Notifications"), notifyPath, contactsPage(v, all, unmapped, v.Accounts(v.page.Accounts...), waiting, form)), nil
+	return v.show(status, v.say("Notifications"), notifyPath, contactsPage(v, all, unmapped, v.Directory.Accounts(v.page.Accounts...), waiting, form)), nil
 }
 
 // validate returns an error message for the guest, or "" if the preferences are valid.
@@ -138,7 +140,7 @@ func (p *Portal) verifyAgain(v *visit, one contacts.Subscription) (http.Handler,
 }
 
 func (p *Portal) submitContact(v *visit, form contactForm) (http.Handler, error) {
-	accounts := v.Accounts(v.page.Accounts...)
+	accounts := v.Directory.Accounts(v.page.Accounts...)
 	at := slices.IndexFunc(accounts, func(a contacts.Account) bool { return a.ID == form.account })
 	if at < 0 {
 		form.wrong = v.say("Please choose how we should contact you.")
@@ -177,7 +179,7 @@ func (p *Portal) showContact(v *visit, one contacts.Subscription) (http.Handler,
 // applyPreferences sends the guest's channels to an integration with the given preferences.
 func (v *visit) applyPreferences(integration string, w contacts.Preferences) error {
 	patterns := v.invited.Patterns()
-	if err := v.Subscribe(v.Context(), integration, patterns, w); err != nil {
+	if err := v.Guests.Subscribe(v.Context(), integration, patterns, w); err != nil {
 		return err
 	}
 	return v.followNewerLink(integration, patterns, w)
@@ -185,11 +187,11 @@ func (v *visit) applyPreferences(integration string, w contacts.Preferences) err
 
 // followNewerLink subscribes again if a newer link has changed the guest's channels while the given ones were stored.
 func (v *visit) followNewerLink(integration string, patterns []string, w contacts.Preferences) error {
-	guest := v.Local // it still has access to the withdrawn channels
+	earlier := v.Context() // it still has access to the withdrawn channels
 	if err := v.loadChannels(); err != nil || slices.Equal(patterns, v.invited.Patterns()) {
 		return err
 	}
-	return guest.Subscribe(v.Context(), integration, v.invited.Patterns(), w)
+	return v.Guests.Subscribe(earlier, integration, v.invited.Patterns(), w)
 }
 
 // mapNewSystem is like applyPreferences for a new integration. If the guest is at a limit, it deletes the
@@ -197,25 +199,25 @@ func (v *visit) followNewerLink(integration string, patterns []string, w contact
 func (v *visit) mapNewSystem(integration string, w contacts.Preferences) error {
 	err := v.applyPreferences(integration, w)
 	if atLimit(err) {
-		return cmp.Or(v.Unsubscribe(v.Context(), integration), err)
+		return cmp.Or(v.Guests.Unsubscribe(v.Context(), integration), err)
 	}
 	return err
 }
 
 // ownContact returns the guest's contact, which is zero if there is none.
 func (v *visit) ownContact() contacts.Contact {
-	own, _ := v.OwnContact(v.Context()) // it needs the same scopes as the rest of the page
+	own, _ := v.Guests.OwnContact(v.Context()) // it needs the same scopes as the rest of the page
 	return own
 }
 
 // prefer saves the kind of address that gets the guest's messages.
 func (p *Portal) prefer(v *visit) (http.Handler, error) {
-	return redirect(notifyPath, "saved"), v.Prefer(v.Context(), v.PostFormValue("prefers"))
+	return redirect(notifyPath, "saved"), v.Guests.Prefer(v.Context(), v.PostFormValue("prefers"))
 }
 
 // testContact sends a test message.
 func (p *Portal) testContact(v *visit, one contacts.Subscription) (http.Handler, error) {
-	attempt, err := v.Test(v.Context(), one.Integration)
+	attempt, err := v.Integrations.Test(v.Context(), integrations.TestInput{ID: one.Integration})
 	if atLimit(err) {
 		return nil, err
 	}
@@ -227,7 +229,7 @@ func (p *Portal) testContact(v *visit, one contacts.Subscription) (http.Handler,
 
 // deleteContact stops the notifications to a contact.
 func (p *Portal) deleteContact(v *visit, one contacts.Subscription) (http.Handler, error) {
-	return redirect(notifyPath, "removed"), v.Unsubscribe(v.Context(), one.Integration)
+	return redirect(notifyPath, "removed"), v.Guests.Unsubscribe(v.Context(), one.Integration)
 }
 
 // whyUnreachable explains the reason of an unreachable address.

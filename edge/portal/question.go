@@ -58,8 +58,8 @@ func (p *Portal) newQuestion(l lang, w *wedding.Wedding, person string) *questio
 	now := p.cfg.Now()
 	q := &question{describer: l.describe(w, person), over: w.Snapshot().Over(now), person: person, now: now}
 	if q.zone == nil && person != "" {
-		for _, m := range methodsOf(p.cfg.API.EngineWeddings().Directory(), w, person) {
-			q.home = cmp.Or(q.home, p.cfg.API.ZoneFor(m.Integration))
+		for _, m := range methodsOf(p.cfg.API.StoredWeddings().Directory(), w, person) {
+			q.home = cmp.Or(q.home, p.cfg.API.Guests.ZoneFor(m.Integration))
 		}
 	}
 	q.date = q.day(now)

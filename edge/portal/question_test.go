@@ -8,6 +8,8 @@ import (
 	ics "github.com/arran4/golang-ical"
 
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/guests"
 )
 
 func TestADeclineStaysOnThePageUntilItIsWithdrawn(t *testing.T) {
@@ -113,10 +115,10 @@ func TestARemovedSuppliersLinkExplainsAndShowsNothing(t *testing.T) {
 func TestAnAdminWhoViewsThePortalCannotAnswer(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
-	link, err := s.api.As(s.caller, &http.Request{}).PortalLink(t.Context(), map[string]string{"supplierId": "flora"}, s.url)
+	link, err := s.api.Guests.CreateLink(op.WithCaller(t.Context(), op.Caller{Caller: s.caller}), guests.ViewOnlyLink(map[string]string{"supplierId": "flora"}, s.url))
 	must(t, err)
 	admin, flora, path := s.browser(t), s.visitor(t, "flora", ""), "/portal/weddings/c1/answer"
-	admin.enter(link)
+	admin.enter(link.URL)
 	admin.get(home).shows(t, "Anna &amp; Jonas", "you cannot answer here")
 	for _, page := range []string{home, updates, "/portal/notify", "/portal/calendar"} {
 		admin.get(page).hides(t, `name="answer"`, "/c/")

@@ -45,7 +45,7 @@ func (v *visit) recordLinks(s *system) (links recordLinks, err error) {
 // linkRecord links one of the guest's weddings to a record, or removes the link.
 func linkRecord(v *visit, s *system) error {
 	id := strings.TrimSpace(v.PostFormValue("record"))
-	err := v.LinkRecord(v.Context(), v.PostFormValue("wedding"), s.ID, id)
+	err := v.Participants.SetRecord(v.Context(), v.PostFormValue("wedding"), s.ID, id)
 	if err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity {
 		s.told, s.bad = v.say("“%s” is not a valid ID, or is already linked to another wedding. Please check it in %s.", fmt.Sprintf("%.40s", id), s.desc.Name), true
 		return nil

@@ -10,9 +10,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 const sentPath = "/portal/updates"
@@ -75,12 +77,12 @@ func isMissing(err error) bool {
 }
 
 // systems returns the guest's integrations.
-func (v *visit) systems() ([]api.Integration, error) {
-	return v.Integrations(v.Context(), "", 1000)
+func (v *visit) systems() ([]integrations.Integration, error) {
+	return op.Items(v.Integrations.List(v.Context(), integrations.Filter{Limit: 1000}))
 }
 
 // systemName returns an integration's display name.
-func systemName(in *api.Integration) string {
+func systemName(in *integrations.Integration) string {
 	name := cmp.Or(vendors.Describe(in.Vendor).Name, in.Vendor)
 	if in.Name == "" || strings.Contains(in.Name, name) {
 		return cmp.Or(in.Name, name)
@@ -89,23 +91,23 @@ func systemName(in *api.Integration) string {
 }
 
 // nameOf is like systemName, but names a contact by its address.
-func (v *visit) nameOf(in *api.Integration) string {
+func (v *visit) nameOf(in *integrations.Integration) string {
 	if in.Account != "" {
-		return v.contactName(in.Vendor) + " " + api.SettingTexts(in.Settings)["to"]
+		return v.contactName(in.Vendor) + " " + integrations.SettingTexts(in.Settings)["to"]
 	}
 	return systemName(in)
 }
 
 // sentList returns one page of updates, newest first. Without ClickHouse, it returns only pending and failed
 // updates, together with an error for which isMissing is true.
-func (v *visit) sentList(all []api.Integration) (list []update, next string, err error) {
+func (v *visit) sentList(all []integrations.Integration) (list []update, next string, err error) {
 	after, names := v.URL.Query().Get("after"), map[string]string{}
 	for i := range all {
 		names[all[i].ID] = v.nameOf(&all[i])
 	}
 	seen := map[string]bool{}
 	if after == "" {
-		waiting, _, _ := v.FindWaiting(v.Context(), api.WaitingSought{Paging: api.Paging{Limit: sentShown}}) // on error, still show the finished ones
+		waiting, _, _ := op.Paged(v.Deliveries.FindWaiting(v.Context(), deliveries.WaitingFilter{Paging: op.Paging{Limit: sentShown}})) // on error, still show the finished ones
 		for _, w := range waiting {
 			seen[w.ID] = true
 			list = append(list, update{
@@ -113,15 +115,16 @@ func (v *visit) sentList(all []api.Integration) (list []update, next string, err
 			})
 		}
 	}
-	letters, _, err := v.DeadLetters(v.Context(), api.DeadFilter{}, 0, lettersShown)
+	page, err := v.Deliveries.DeadLetters(v.Context(), deliveries.DeadPage{Limit: lettersShown})
 	if err != nil {
 		return nil, "", err
 	}
-	byDelivery := map[string]*api.DeadLetter{}
+	letters := page.Items
+	byDelivery := map[string]*deliveries.BuriedLetter{}
 	for i := range letters {
 		byDelivery[letters[i].Letter.Delivery.ID] = &letters[i]
 	}
-	rows, next, err := v.FindDeliveries(v.Context(), api.Sought{Paging: api.Paging{After: after, Limit: sentShown}})
+	rows, next, err := op.Paged(v.Deliveries.Find(v.Context(), deliveries.Filter{Paging: op.Paging{After: after, Limit: sentShown}}))
 	for _, r := range rows {
 		if seen[r.ID] || r.Outcome == event.Skipped && !mattersSkipped(r.EventType, r.Reason) {
 			continue // a replayed delivery has several rows, and the newest counts
@@ -151,8 +154,8 @@ func mattersSkipped(kind, reason string) bool {
 }
 
 // troubles returns the systems that have been failing for an hour, whose setup is incomplete, or that no mapping feeds.
-func (v *visit) troubles(all []api.Integration) (found []trouble) {
-	healths, err := v.Healths(v.Context())
+func (v *visit) troubles(all []integrations.Integration) (found []trouble) {
+	healths, err := op.Items(v.Integrations.Healths(v.Context(), integrations.HealthFilter{Limit: op.NoLimit}))
 	if err != nil {
 		return nil // the page is still useful without health data
 	}
@@ -186,13 +189,13 @@ func (p *Portal) retry(v *visit) (http.Handler, error) {
 	var err error
 	var went bool
 	if text := v.PathValue("seq"); text == "" {
-		var all api.Replayed
-		all, err = v.ReplayMany(v.Context(), api.DeadFilter{}, 0, lettersShown, false)
-		went = slices.ContainsFunc(all.Items, func(one api.ReplayedOne) bool { return one.Problem == "" && !one.Superseded })
+		var all deliveries.ReplayedMany
+		all, err = v.Deliveries.ReplayMany(v.Context(), op.BodyOf(deliveries.ReplayManyInputBody{Limit: lettersShown}))
+		went = slices.ContainsFunc(all.Items, func(one deliveries.ReplayedOne) bool { return one.Problem == "" && !one.Superseded })
 	} else {
 		seq, _ := strconv.ParseUint(text, 10, 64) // no dead letter has the sequence 0
-		var one api.ReplayedOne
-		one, err = v.Replay(v.Context(), seq)
+		var one deliveries.Replayed
+		one, err = v.Deliveries.Replay(v.Context(), deliveries.DeadRef{Seq: seq})
 		went = !one.Superseded
 	}
 	switch {

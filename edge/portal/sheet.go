@@ -263,5 +263,5 @@ func (p *Portal) plannerPhone(agency string) string {
 	if agency == "" && p.cfg.PlannerPhone != "" {
 		return p.cfg.PlannerPhone
 	}
-	return p.cfg.API.SettingsOf(agency).PlannerMobile
+	return p.cfg.API.Settings.Of(agency).PlannerMobile
 }

@@ -11,11 +11,12 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/internal/guides"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 const (
@@ -39,57 +40,57 @@ func describe(vendor string) (contract.Description, error) {
 
 // system is the view model of one of the guest's systems.
 type system struct {
-	api.Integration
+	integrations.Integration
 	desc     contract.Description
 	tests    []eventtypes.Type // event types that have a sample
 	fails    bool
 	unmapped bool
 	links    recordLinks
-	form     string          // for a new system, the token that prevents creating it twice
-	values   url.Values      // form values
-	wrong    []problem.Field // validation errors, shown next to their fields
-	made     event.Secret    // a new secret, shown once
-	name     string          // the name of that secret
-	told     string          // result of the last action
+	form     string                  // for a new system, the token that prevents creating it twice
+	values   url.Values              // form values
+	wrong    []problem.Field         // validation errors, shown next to their fields
+	made     integrations.MadeSecret // a new secret, shown once
+	name     string                  // the name of that secret
+	told     string                  // result of the last action
 	bad      bool
 }
 
 // system returns the guest's system that the URL names. Notification contacts do not count as systems.
 func (v *visit) system() (s system, err error) {
-	if s.Integration, err = v.Integration(v.Context(), v.PathValue("id")); err != nil {
+	if s.Integration, err = v.Integrations.Get(v.Context(), integrations.Ref{ID: v.PathValue("id")}); err != nil {
 		return s, err
 	}
 	if s.desc, err = describe(s.Vendor); err != nil || s.Account != "" {
 		return s, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", s.ID)
 	}
-	s.tests = slices.DeleteFunc(v.Samples(s.Vendor), func(t eventtypes.Type) bool { return event.IsPlannerType(t.Name) })
-	if h, err := v.Health(v.Context(), s.ID); err == nil { // the page is still useful without health data
+	s.tests = slices.DeleteFunc(v.Integrations.Samples(s.Vendor), func(t eventtypes.Type) bool { return event.IsPlannerType(t.Name) })
+	if h, err := v.Integrations.Health(v.Context(), integrations.Ref{ID: s.ID}); err == nil { // the page is still useful without health data
 		s.fails, s.unmapped = refuses(&s.Integration, &h), h.Condition == event.ConditionUnmapped
 	}
 	s.values = url.Values{}
-	for name, text := range api.SettingTexts(s.Settings) {
-		s.values.Set(api.SettingField+name, text)
+	for name, text := range integrations.SettingTexts(s.Settings) {
+		s.values.Set(integrations.SettingField+name, text)
 	}
 	return s, nil
 }
 
 // switchedOff reports whether an admin has paused or disabled a system.
-func switchedOff(in *api.Integration) bool { return in.Disabled || in.Paused.Wanted() }
+func switchedOff(in *integrations.Integration) bool { return in.Disabled || in.Paused.Wanted() }
 
 // refuses reports whether a system is currently not accepting deliveries.
-func refuses(in *api.Integration, h *event.Health) bool {
+func refuses(in *integrations.Integration, h *event.Health) bool {
 	return h.State == event.Open || h.State == event.Paused && !in.Paused.Wanted()
 }
 
 // needAttention returns the IDs of the systems that the guest should check.
-func (v *visit) needAttention(all []api.Integration) []string {
+func (v *visit) needAttention(all []integrations.Integration) []string {
 	var ids []string
 	for _, t := range v.troubles(all) {
 		ids = append(ids, t.id)
 	}
-	healths, _ := v.Healths(v.Context()) // the page is still useful without health data
+	healths, _ := op.Items(v.Integrations.Healths(v.Context(), integrations.HealthFilter{Limit: op.NoLimit})) // the page is still useful without health data
 	for _, h := range healths {
-		if slices.ContainsFunc(all, func(in api.Integration) bool { return in.ID == h.Integration && refuses(&in, &h) }) {
+		if slices.ContainsFunc(all, func(in integrations.Integration) bool { return in.ID == h.Integration && refuses(&in, &h) }) {
 			ids = append(ids, h.Integration)
 		}
 	}
@@ -101,7 +102,7 @@ func (p *Portal) showSystems(v *visit) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	all = slices.DeleteFunc(all, func(in api.Integration) bool {
+	all = slices.DeleteFunc(all, func(in integrations.Integration) bool {
 		_, err := describe(in.Vendor)
 		return err != nil || in.Account != ""
 	})
@@ -114,8 +115,8 @@ func (p *Portal) showVendor(v *visit) (http.Handler, error) {
 		return nil, err
 	}
 	form := cmp.Or(v.URL.Query().Get("form"), rand.Text())
-	made, _ := v.Made(v.Context(), form)
-	if _, err := v.Integration(v.Context(), made); err == nil { // the guest went back to a form that was already submitted
+	made := integrations.IDOfForm(v.Context(), form)
+	if _, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: made}); err == nil { // the guest went back to a form that was already submitted
 		return seeOther(systemsPath + "/" + made), nil
 	}
 	return v.show(http.StatusOK, d.Name, systemsPath, vendorPage(v, &system{desc: d, form: form})), nil
@@ -124,26 +125,26 @@ func (p *Portal) showVendor(v *visit) (http.Handler, error) {
 // fixable returns the problems that the guest can fix in the form. Generated secrets are created in a later step.
 func fixable(d *contract.Description, all []problem.Field) []problem.Field {
 	return slices.DeleteFunc(all, func(p problem.Field) bool {
-		return slices.ContainsFunc(d.Secrets, func(f contract.Field) bool { return f.Makeable && p.Field == api.SecretField+f.Name })
+		return slices.ContainsFunc(d.Secrets, func(f contract.Field) bool { return f.Makeable && p.Field == integrations.SecretField+f.Name })
 	})
 }
 
 // submitted adds the form's settings and secrets to given, and notes in s what is wrong with them.
-func (v *visit) submitted(s *system, given api.Checked) (api.Checked, error) {
-	given.Settings, given.Secrets = api.SettingsOf(v.PostForm, s.desc.Settings), api.SecretsOf(v.PostForm, s.desc.Secrets)
-	wrong, err := v.Check(v.Context(), given)
+func (v *visit) submitted(s *system, given integrations.Checked) (integrations.Checked, error) {
+	given.Settings, given.Secrets = integrations.SettingsOf(v.PostForm, s.desc.Settings), integrations.SecretsOf(v.PostForm, s.desc.Secrets)
+	wrong, err := v.Integrations.Check(v.Context(), given)
 	s.values, s.wrong = v.PostForm, fixable(&s.desc, wrong)
 	return given, err
 }
 
 // configure stores the submitted settings and secrets of a system.
-func (v *visit) configure(in api.Integration, given api.Checked) (err error) {
+func (v *visit) configure(in integrations.Integration, given integrations.Checked) (err error) {
 	if !bytes.Equal(in.Settings, given.Settings) {
 		in.Settings, in.Revision = given.Settings, 0
-		_, err = v.Put(v.Context(), in)
+		_, err = v.Integrations.Put(v.Context(), integrations.PutInput{ID: in.ID, Body: in})
 	}
 	if err == nil && len(given.Secrets) > 0 {
-		err = v.SetSecrets(v.Context(), in.ID, given.Secrets)
+		err = op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: in.ID, Body: given.Secrets}))
 	}
 	return err
 }
@@ -155,20 +156,20 @@ func (p *Portal) connect(v *visit) (http.Handler, error) {
 		return nil, err
 	}
 	s := system{desc: d, form: cmp.Or(v.PostFormValue("form"), rand.Text())}
-	given, err := v.submitted(&s, api.Checked{Vendor: d.Vendor})
+	given, err := v.submitted(&s, integrations.Checked{Vendor: d.Vendor})
 	if err == nil && len(s.wrong) > 0 {
 		return v.show(http.StatusUnprocessableEntity, d.Name, systemsPath, vendorPage(v, &s)), nil
 	}
-	var made api.Integration
+	var made integrations.Integration
 	if err == nil {
-		made, err = v.CreateOnce(v.Context(), s.form, api.Integration{Vendor: d.Vendor, Category: cmp.Or(d.Category, event.ProjectManagement), Settings: given.Settings})
+		made, err = v.Integrations.Create(op.WithFormToken(v.Context(), s.form), op.BodyOf(integrations.Integration{Vendor: d.Vendor, Category: cmp.Or(d.Category, event.ProjectManagement), Settings: given.Settings}))
 	}
 	if err == nil {
 		err = v.configure(made, given)
 	}
 	for _, f := range s.signing() { // deliveries cannot be queued without a secret; the guest rotates it to see it
 		if err == nil && !slices.Contains(made.Secrets, f.Name) {
-			_, err = v.RotateSecret(v.Context(), made.ID, f.Name)
+			_, err = v.Integrations.RotateSecret(v.Context(), integrations.RotateInput{ID: made.ID, Name: f.Name})
 		}
 	}
 	if err == nil {
@@ -200,7 +201,7 @@ func withSystem(do func(*visit, *system) error) handler {
 
 // changeSystem saves new settings and secrets, and retries pending deliveries immediately.
 func changeSystem(v *visit, s *system) error {
-	given, err := v.submitted(s, api.Checked{ID: s.ID})
+	given, err := v.submitted(s, integrations.Checked{ID: s.ID})
 	if err != nil || len(s.wrong) > 0 {
 		return err
 	}
@@ -214,11 +215,11 @@ func changeSystem(v *visit, s *system) error {
 // tryNow retries a system's pending deliveries immediately.
 func (v *visit) tryNow(s *system) error {
 	if s.Paused != nil && !s.Paused.Wanted() { // never lift a pause that an admin set
-		if err := v.Resume(v.Context(), s.ID); err != nil {
+		if err := op.Err(v.Integrations.Resume(v.Context(), integrations.Ref{ID: s.ID})); err != nil {
 			return err
 		}
 	}
-	return v.ResetBreaker(v.Context(), s.ID)
+	return op.Err(v.Integrations.ResetBreaker(v.Context(), integrations.Ref{ID: s.ID}))
 }
 
 func tryAgainNow(v *visit, s *system) error {
@@ -229,7 +230,7 @@ func tryAgainNow(v *visit, s *system) error {
 // makeSecret generates a secret and shows it. A reload shows the same one. The previous secret keeps working until the next rotation.
 func makeSecret(v *visit, s *system) (err error) {
 	s.name = v.PathValue("name")
-	if s.made, err = v.RotateSecretOnce(v.Context(), v.PostFormValue("rotation"), s.ID, s.name); err == nil {
+	if s.made, err = v.Integrations.RotateSecret(op.WithFormToken(v.Context(), v.PostFormValue("rotation")), integrations.RotateInput{ID: s.ID, Name: s.name}); err == nil {
 		s.Problems = fixable(&s.desc, s.Problems)
 	}
 	return err
@@ -237,7 +238,7 @@ func makeSecret(v *visit, s *system) (err error) {
 
 // testSystem sends a sample of one event type.
 func testSystem(v *visit, s *system) error {
-	attempt, err := v.TestType(v.Context(), s.ID, v.PostFormValue("type"))
+	attempt, err := v.Integrations.Test(v.Context(), integrations.TestInput{ID: s.ID, Body: integrations.TestInputBody{Type: v.PostFormValue("type")}})
 	switch {
 	case err != nil && problem.Of(err).Status >= http.StatusInternalServerError, err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity:
 		s.told, s.bad = v.say("The setup is not complete yet. Please follow the steps on this page."), true
@@ -258,7 +259,7 @@ func testSystem(v *visit, s *system) error {
 func (p *Portal) deleteSystem(v *visit) (http.Handler, error) {
 	s, err := v.system()
 	if err == nil {
-		err = v.Unsubscribe(v.Context(), s.ID)
+		err = v.Guests.Unsubscribe(v.Context(), s.ID)
 	}
 	return redirect(systemsPath, "disconnected"), err
 }

@@ -73,5 +73,5 @@ func (v *visit) topicName(kind string) string {
 	for _, t := range v.topics() {
 		names[t.kind] = t.name
 	}
-	return cmp.Or(names[kind], v.OwnTitle(kind), v.say("Other change"))
+	return cmp.Or(names[kind], v.Channels.OwnTitle(kind), v.say("Other change"))
 }

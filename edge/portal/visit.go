@@ -2,6 +2,7 @@ package portal
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -12,7 +13,9 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/guests"
 )
 
 const (
@@ -24,13 +27,17 @@ const (
 // visit is a request from a guest with a valid session.
 type visit struct {
 	*http.Request
-	api.Local
+	*api.Services
 	lang
 	w       http.ResponseWriter // only for reporting problems; see observe
 	portal  *Portal
-	page    api.PortalPage
+	page    guests.PortalPage
 	invited *access.Invitation
+	caller  op.Caller
 }
+
+// Context returns the request's context, in which the services act for the guest.
+func (v *visit) Context() context.Context { return op.WithCaller(v.Request.Context(), v.caller) }
 
 func (v *visit) now() time.Time { return v.portal.cfg.Now() }
 
@@ -100,7 +107,7 @@ func (v *visit) loadChannels() error {
 	if g != nil {
 		current := *v.invited
 		current.Channels, v.invited = g.Channels, &current
-		v.Local = v.portal.cfg.API.As(v.invited.Caller(), v.Request)
+		v.caller = v.portal.cfg.API.As(v.invited.Caller(), v.Request)
 	}
 	return nil
 }
@@ -110,7 +117,7 @@ func (p *Portal) visitOf(r *http.Request) (*visit, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &visit{Request: r, Local: p.cfg.API.As(who, r), portal: p, invited: invited}
+	v := &visit{Request: r, Services: p.cfg.API.Services, caller: p.cfg.API.As(who, r), portal: p, invited: invited}
 	if err := json.Unmarshal(invited.Page, &v.page); err != nil {
 		return nil, err
 	}

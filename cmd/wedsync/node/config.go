@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge/admin"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/guests"
 )
 
 // Config holds all settings of a node. Each setting has a dotted key, such as http.addr, and is documented in
@@ -274,7 +274,7 @@ func (c Config) WithDefaults() Config {
 		c.Cluster.Roles = []string{"core", "edge"}
 	}
 	if c.Portal.Channels == nil {
-		c.Portal.Channels = api.DefaultPortalChannels()
+		c.Portal.Channels = guests.DefaultPortalChannels()
 	}
 	if !c.Log.defaulted {
 		c.Log.SyncAlways, c.Log.defaulted = true, true

@@ -8,5 +8,5 @@ import (
 
 // Mirror lets the external tests write as the outbox does, without a database.
 func (n *Node) Mirror(ctx context.Context, w mirror.Writes) ([]error, error) {
-	return n.api.Mirror(ctx, w)
+	return n.api.Mirror.Apply(ctx, w)
 }

@@ -39,8 +39,8 @@ func (n *Node) openOutbox(context.Context) (err error) {
 		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"), AutoApprove: n.cfg.Outbox.AutoApprove,
 		HasRoom: n.logHealth().hasRoomForWrites, Reconfigured: n.Registry.Remapped, HasMessages: unsent{n.Journal, n.System}.hasMessages,
 	}
-	c.Mirror = func(ctx context.Context, w mirror.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
-	c.Subjects = func(ctx context.Context) ([]string, error) { return n.api.MirroredSubjects(ctx) }
+	c.Mirror = func(ctx context.Context, w mirror.Writes) ([]error, error) { return n.api.Mirror.Apply(ctx, w) } // the API is opened later
+	c.Subjects = func(ctx context.Context) ([]string, error) { return n.api.Mirror.Subjects(ctx) }
 	if n.cfg.Outbox.DSN != "" {
 		c.Database, err = outbox.ParseDSN(string(n.cfg.Outbox.DSN))
 	}
@@ -61,7 +61,7 @@ func (n *Node) expireMirrored(ctx context.Context) error {
 	loop := n.cfg.Clock.NewLoop(outboxExpiryLease)
 	defer loop.End()
 	for wait := 20 * time.Minute; loop.Poll(ctx, wait); wait = 24 * time.Hour {
-		if err := n.api.ExpireMirrored(ctx); err != nil && ctx.Err() == nil {
+		if err := n.api.Mirror.Expire(ctx); err != nil && ctx.Err() == nil {
 			n.log.Warn().Err(err).Msg("cannot delete the outbox's checksums of expired weddings; retrying later")
 		}
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/service/channels"
 	"github.com/wedsync/wedsync/edge/webhook"
 	"github.com/wedsync/wedsync/edge/ws"
 )
@@ -181,8 +182,8 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 		Portal: api.PortalConfig{
 			Guests: n.sessions, Calendars: n.calendars, URL: n.cfg.Portal.URL, Channels: n.cfg.Portal.Channels, Accounts: n.cfg.Portal.Accounts,
 		},
-		Source: access.Source(n.proxies), Keys: n.apiKeys, Answers: n.buckets.answers.Patient(), Publisher: n.Ingest, History: n.Journal, Members: n.members, Drain: n.handOver, Dead: n.Journal,
-		Integrations: n.Registry, Controls: n.Registry, Mappings: n.Registry, Engine: n.System, Actors: n.System.Actors, Auditor: n.audit,
+		Source: access.Source(n.proxies), Keys: n.apiKeys, Answers: n.buckets.answers.Patient(), Publisher: n.Ingest, Log: n.Journal, Members: n.members, Drain: n.handOver,
+		Registry: n.Registry, Engine: n.System, Actors: n.System.Actors, Auditor: n.audit,
 		Analytics: func() api.Analytics {
 			if books := n.records.Books(); books != nil {
 				return books
@@ -190,11 +191,11 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 			return nil
 		},
 		AnalyticsStarts: n.records.Starts, EventTypes: n.types,
-		Burning: n.burningNow, Clients: func() api.Clients { return n.clients },
+		Burning: n.burningNow, Clients: func() channels.Clients { return n.clients },
 		Limits: event.Limits{
 			Timeout: event.Duration(n.cfg.Delivery.Timeout), ParkLimit: event.Duration(n.cfg.Delivery.ParkLimit), WebhooksPerHour: n.cfg.Delivery.WebhooksPerHour,
 		},
-		Weddings: n.System.Weddings(), Throttle: n.Ingest.Throttle, TestMailbox: n.System.TestMailbox,
+		Weddings: n.System.Weddings(), Contacts: n.System.Contacts(),
 		Troubles: n.troubles, Incidents: n.incidents,
 		Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("api"), Now: n.cfg.Clock.Now,
 	}
@@ -206,8 +207,8 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 		c.Outbox.AwaitMessages = n.outbox.AwaitMessages
 		c.Outbox.Approvals = n.outbox
 	}
-	n.api, err = api.New(c)
-	return err
+	n.api = api.New(c)
+	return nil
 }
 
 // openAdmin creates the admin page. It calls the API, so openAPI must run first.

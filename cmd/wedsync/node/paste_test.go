@@ -13,10 +13,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/runsheets"
 )
 
-func (a agency) pasteSheet(text string, mark bool) (d api.FilledDraft) {
+func (a agency) pasteSheet(text string, mark bool) (d runsheets.FilledDraft) {
 	a.t.Helper()
 	status, response := a.tryUnsettled("POST /api/weddings/w1/draft/items", `{"text":%q,"mark":%t}`, text, mark)
 	if status != http.StatusOK {

@@ -11,14 +11,14 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/participants"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // removedRow returns the only row of a removed supplier.
 func (a agency) removedRow() messaging.Row {
 	a.t.Helper()
-	var table api.Recipients
+	var table participants.Recipients
 	_, text := a.try("GET /api/weddings/w1/recipients", "")
 	a.must(json.Unmarshal([]byte(text), &table))
 	isRemoved := func(r messaging.Row) bool { return r.Kind == tracking.KindPerson }

@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/runsheets"
 	"github.com/wedsync/wedsync/edge/ws"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
@@ -33,7 +33,7 @@ const (
 var crew = []string{"band", "cake", "lens"}
 
 // edit is like call, for a request that responds with a schedule.
-func (a agency) edit(request, body string, args ...any) (s api.ChangedSchedule) {
+func (a agency) edit(request, body string, args ...any) (s runsheets.ChangedSchedule) {
 	a.t.Helper()
 	status, text := a.try(request, body, args...)
 	if status >= 300 {
@@ -95,7 +95,7 @@ func (a agency) wantMailTo(id string, after int, texts ...string) {
 	}
 }
 
-func notified(s api.ChangedSchedule) string {
+func notified(s runsheets.ChangedSchedule) string {
 	var all []string
 	for _, n := range s.Notified {
 		if n.Participant != "" && n.Integration != "archive" {

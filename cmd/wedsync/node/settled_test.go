@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -20,7 +20,7 @@ var waitsInRealTime = testnode.RealTime("a request with ?wait= stays open until 
 // mailStatus returns whether an event is settled, followed by the outcomes of the mails that carry it.
 func (a agency) mailStatus(id, wait string) string {
 	a.t.Helper()
-	var s api.Settlement
+	var s deliveries.Settlement
 	a.must(json.Unmarshal([]byte(a.get("events/"+id+"?wait="+wait).text), &s))
 	var outcomes []string
 	for _, d := range s.Deliveries {

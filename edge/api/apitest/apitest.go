@@ -1,4 +1,4 @@
-// Package apitest checks the responses that a test receives from nodes against the API's OpenAPI document.
+// Package apitest builds the API for a test, and checks the responses that the test receives against the OpenAPI document.
 //
 // The package starts no goroutine.
 package apitest

@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/input"
 )
 
 const baselinePrefix = "mirrored."
@@ -87,7 +87,7 @@ func digest(text string, size int) string {
 
 // canonical returns the same text for all spellings of an instant, which depend on the database session's time zone.
 func canonical(value json.RawMessage) string {
-	text := resource.PlainValue(value)
+	text := input.PlainValue(value)
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return at.UTC().Format(time.RFC3339)
 	}
@@ -153,7 +153,11 @@ func (s *subject) storeBaseline(ctx context.Context, b baseline) error {
 }
 
 // Subjects returns the subjects that exist in wedsync and have a baseline, sorted.
-func Subjects(ctx context.Context, env Env) ([]string, error) {
+func (svc *Service) Subjects(ctx context.Context) ([]string, error) {
+	return knownSubjects(svc.begin(ctx))
+}
+
+func knownSubjects(ctx context.Context, env environment) ([]string, error) {
 	stored, err := env.Baselines.List(ctx, baselinePrefix+"*")
 	if err != nil {
 		return nil, err
@@ -170,7 +174,7 @@ func Subjects(ctx context.Context, env Env) ([]string, error) {
 }
 
 // existingSubjects returns every subject that can mean one of wedsync's weddings or contacts, by the key of its baseline.
-func existingSubjects(ctx context.Context, env Env) (map[string]string, error) {
+func existingSubjects(ctx context.Context, env environment) (map[string]string, error) {
 	subjects := map[string]string{}
 	add := func(subject string) { subjects[baselineKey(subject)] = subject }
 	entries, err := env.Weddings.Find(ctx, wedding.Query{})

@@ -34,9 +34,9 @@ const (
 	causeEdited  = "edited"
 )
 
-// Differences compares up to limit subjects after one, and returns the last of them unless no more follow. country is for phone numbers.
-func Differences(ctx context.Context, env Env, after string, limit int, country string) (all []OutboxDifference, next string, _ error) {
-	known, err := Subjects(ctx, env)
+// differences compares up to limit subjects after one, and returns the last of them unless no more follow. country is for phone numbers.
+func differences(ctx context.Context, env environment, after string, limit int, country string) (all []OutboxDifference, next string, _ error) {
+	known, err := knownSubjects(ctx, env)
 	if err != nil {
 		return nil, "", err
 	}
@@ -70,7 +70,7 @@ func Differences(ctx context.Context, env Env, after string, limit int, country 
 }
 
 // compare returns the differences of one subject.
-func compare(ctx context.Context, env Env, name, text, country string) (all []OutboxDifference, _ error) {
+func compare(ctx context.Context, env environment, name, text, country string) (all []OutboxDifference, _ error) {
 	t, err := parseTables(text)
 	if err != nil {
 		return nil, err

@@ -31,7 +31,7 @@ func (m *mirror) mayRemove() bool {
 
 // runGuarded carries out writes that have no [Reading], except for erased data and the removals that must wait.
 func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
-	s := &subject{env: m.Env, tables: &tables{}, id: m.Wedding}
+	s := &subject{env: m.environment, tables: &tables{}, id: m.Wedding}
 	if m.Wedding == "" {
 		s.name = kindContact + " " + m.List[0].ID
 	}
@@ -45,7 +45,7 @@ func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
 	}
 	steps = dropOverridden(steps)
 	p := &plan{subject: s}
-	v, err := p.review(ctx, m.Writes, newMirror(m.Env, m.withSteps(steps)), steps)
+	v, err := p.review(ctx, m.Writes, newMirror(m.environment, m.withSteps(steps)), steps)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
 			return nil, err
 		}
 	}
-	rest := newMirror(m.Env, m.withSteps(steps))
+	rest := newMirror(m.environment, m.withSteps(steps))
 	if err := rest.run(ctx); err != nil {
 		return nil, err
 	}

@@ -22,7 +22,8 @@ const (
 )
 
 // Expire deletes the baselines of the weddings that no longer exist, and whose dates are more than [wedding.KeptFor] ago.
-func Expire(ctx context.Context, env Env) error {
+func (svc *Service) Expire(ctx context.Context) error {
+	ctx, env := svc.begin(ctx)
 	stored, err := env.Baselines.List(ctx, baselinePrefix+"*")
 	if err != nil {
 		return err

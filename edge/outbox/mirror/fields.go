@@ -15,7 +15,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/input"
-	"github.com/wedsync/wedsync/edge/internal/resource"
 )
 
 // Fields are the fields of a [Write].
@@ -69,7 +68,7 @@ func (f Fields) localize(zone string) {
 }
 
 // text returns a field without quotes, or "" if it is null or missing.
-func (f Fields) text(name string) string { return resource.PlainValue(f[name]) }
+func (f Fields) text(name string) string { return input.PlainValue(f[name]) }
 
 // encode returns the JSON of a value that cannot fail to encode.
 func encode(value any) json.RawMessage {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 const (
@@ -18,11 +19,11 @@ const (
 )
 
 // givenItems returns the argument of [Validator.ItemChanges] for some writes. moved is w with its new start and time zone.
-func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[string]Fields {
+func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[string]weddings.ItemFields {
 	if moved.Facts.Start().IsZero() || m.dateWaits {
 		moved = moved.Moved(m.calendar)
 	}
-	items := map[string]Fields{}
+	items := map[string]weddings.ItemFields{}
 	m.placed = map[string]string{}
 	for _, n := range writes {
 		if n.removed {
@@ -41,7 +42,7 @@ func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[
 			fields["time"], fields["day"], fields["offset"] = encode(item.Time), encode(item.Day), encode(0)
 			m.placed[n.id] = placeOf(item)
 		}
-		items[n.id] = fields
+		items[n.id] = weddings.ItemFields(fields)
 	}
 	return items
 }

@@ -7,19 +7,20 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
 )
 
 // resolveKey returns the ID that leads to the wedding with a key, and to no other. An event that has not been routed yet may give a
 // number to a couple, and patient says whether to wait for such events.
-func (env Env) resolveKey(ctx context.Context, key, couple string, patient bool) (string, error) {
-	found, _, err := env.ReadWedding(ctx, key)
+func (env environment) resolveKey(ctx context.Context, key, couple string, patient bool) (string, error) {
+	found, _, err := visible.FindWedding(ctx, env.Weddings, key)
 	if errors.Is(err, facts.ErrNotFound) && patient && env.Weddings != nil && event.ParseWeddingName(key).IsNumber() {
 		if err := env.Weddings.AwaitEarlierEdits(ctx, wedding.New(key)); err != nil {
 			return "", err
 		}
-		found, _, err = env.ReadWedding(ctx, key)
+		found, _, err = visible.FindWedding(ctx, env.Weddings, key)
 	}
 	switch {
 	case errors.Is(err, facts.ErrNotFound):
@@ -36,8 +37,8 @@ func (m *mirror) coupleNames() string {
 	case n == nil:
 		return ""
 	case len(n.unchanged) > 0:
-		return resource.PlainValue(n.unchanged[facts.Couple])
+		return input.PlainValue(n.unchanged[facts.Couple])
 	default:
-		return resource.PlainValue(n.fields[facts.Couple])
+		return input.PlainValue(n.fields[facts.Couple])
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
@@ -63,9 +64,10 @@ const (
 // mirror carries out Writes.
 type mirror struct {
 	Writes
-	Env
-	refusals []error                   // by index in List
-	invalid  map[int]map[string]string // by index in List and by field, why that field was left out
+	environment
+	rehearsed *wedding.Wedding          // if set, edits are only checked against it
+	refusals  []error                   // by index in List
+	invalid   map[int]map[string]string // by index in List and by field, why that field was left out
 
 	// These are only for writes that come from a plan.
 	calendar   facts.Changes            // the product's start and time zone, which place items while the wedding has no date
@@ -79,7 +81,8 @@ type mirror struct {
 // write that is wholly or partly invalid, and nil for the others. After an error, it must be called again with the same writes.
 //
 // A write whose reason begins with "log_full: " may be partly done, and must be repeated once the log has room.
-func Apply(ctx context.Context, env Env, writes Writes) (refusals []error, err error) {
+func (svc *Service) Apply(ctx context.Context, writes Writes) (refusals []error, err error) {
+	ctx, env := svc.begin(ctx)
 	env.shortage = new(shortage)
 	refusals, err = apply(ctx, env, writes)
 	if env.shortage.note(err) {
@@ -89,7 +92,7 @@ func Apply(ctx context.Context, env Env, writes Writes) (refusals []error, err e
 	return refusals, err
 }
 
-func apply(ctx context.Context, env Env, writes Writes) (refusals []error, err error) {
+func apply(ctx context.Context, env environment, writes Writes) (refusals []error, err error) {
 	writes.heldAt = writes.heldFacts()
 	if writes.Reading.Tables != "" {
 		return reconcile(ctx, env, writes)
@@ -107,8 +110,8 @@ func apply(ctx context.Context, env Env, writes Writes) (refusals []error, err e
 	return m.allRefusals(), err
 }
 
-func newMirror(env Env, writes Writes) *mirror {
-	m := &mirror{Env: env, Writes: writes, refusals: make([]error, len(writes.List)), invalid: map[int]map[string]string{}}
+func newMirror(env environment, writes Writes) *mirror {
+	m := &mirror{environment: env, Writes: writes, refusals: make([]error, len(writes.List)), invalid: map[int]map[string]string{}}
 	m.List = slices.Clone(m.List)
 	for i, w := range m.List {
 		m.refusals[i] = w.check(m.Wedding)

@@ -3,13 +3,16 @@ package mirror
 import (
 	"context"
 	"errors"
+	"strconv"
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/directory"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // writeContact creates, changes or removes a supplier's contact.
@@ -17,14 +20,14 @@ func (m *mirror) writeContact(ctx context.Context, n *netChange) (err error) {
 	owner := map[string]string{facts.SupplierVar: n.id}
 	id, contacts := registry.ContactID(owner), m.Contacts
 	if n.removed {
-		return unless(problem.ContactUnknown, m.DeleteContact(ctx, id))
+		return unless(problem.ContactUnknown, m.Directory.Delete(ctx, directory.DeleteInput{ID: id}))
 	}
 	given := n.given(!contacts.EverStored(owner)) // an erased contact must not return with an unrelated change
 	if len(given) == 0 {
 		return nil
 	}
-	defer m.AuditContact(ctx, id)("", &err)
-	var change resource.ContactChange
+	defer m.Directory.BeginAudit(ctx, "contact.change", id)("", &err)
+	var change directory.ContactChange
 	var email, mobile *string
 	err = given.decode(map[string]any{
 		"name": &change.Name, "role": &change.Role, "language": &change.Language, "timeZone": &change.TimeZone, "quietHours": &change.QuietHours,
@@ -33,7 +36,7 @@ func (m *mirror) writeContact(ctx context.Context, n *netChange) (err error) {
 	if err != nil {
 		return err
 	}
-	return m.PutContact(ctx, owner, change, email, mobile)
+	return m.Directory.Put(ctx, directory.PutInput{Owner: owner, Email: email, Mobile: mobile, Body: change})
 }
 
 // unless returns err, or nil if it is a problem with a code.
@@ -70,7 +73,7 @@ func (m *mirror) writeParticipants(ctx context.Context, w *wedding.Wedding) (arr
 		if !n.removed || w.Participants.ParticipantByID(n.id) == nil {
 			continue
 		}
-		err := m.RemoveParticipant(ctx, m.Wedding, n.id, m.leavesQuietly(w, w.Participants.ParticipantByID(n.id)))
+		err := m.removeParticipant(ctx, n.id, m.leavesQuietly(w, w.Participants.ParticipantByID(n.id)))
 		if err := m.refuseIfInvalid(n.rows, unless(problem.ParticipantUnknown, err)); err != nil {
 			return arrived, err
 		}
@@ -79,7 +82,7 @@ func (m *mirror) writeParticipants(ctx context.Context, w *wedding.Wedding) (arr
 }
 
 func (m *mirror) storeParticipant(ctx context.Context, w *wedding.Wedding, n *netChange, arrived *arrivals) error {
-	var p resource.Participant
+	var p participants.Participant
 	old, notify := w.Participants.ParticipantByID(n.id), true
 	if old != nil && !n.replaced {
 		p.Role, p.Name, p.Phone, p.Owner = old.OwnRole(), old.Name, old.Phone, old.Owner
@@ -106,7 +109,7 @@ func (m *mirror) storeParticipant(ctx context.Context, w *wedding.Wedding, n *ne
 	}
 	present := w.Participants.ParticipantOf(owner)
 	kept := present != nil && present.Notify != nil && *present.Notify
-	if err := m.PutParticipant(ctx, m.Wedding, n.id, p, notify && kept); err != nil {
+	if _, err := m.Participants.Store(ctx, participants.PutInput{ID: m.Wedding, Participant: n.id, Notify: strconv.FormatBool(notify && kept), Body: p}); err != nil {
 		return err
 	}
 	arrived.notify[n.id] = notify
@@ -118,7 +121,7 @@ func (m *mirror) storeParticipant(ctx context.Context, w *wedding.Wedding, n *ne
 
 // dismissQuietly removes the participants that match, without a message.
 func (m *mirror) dismissQuietly(ctx context.Context, match func(*wedding.Wedding, *team.Participant) bool) error {
-	w, _, err := m.ReadWedding(ctx, m.Wedding)
+	w, _, err := visible.FindWedding(ctx, m.Weddings, m.Wedding)
 	if errors.Is(err, facts.ErrNotFound) {
 		return nil
 	} else if err != nil {
@@ -128,9 +131,17 @@ func (m *mirror) dismissQuietly(ctx context.Context, match func(*wedding.Wedding
 		if !match(w, p) {
 			continue
 		}
-		if err := unless(problem.ParticipantUnknown, m.RemoveParticipant(ctx, m.Wedding, p.ID, true)); err != nil {
+		if err := unless(problem.ParticipantUnknown, m.removeParticipant(ctx, p.ID, true)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (m *mirror) removeParticipant(ctx context.Context, id string, quiet bool) error {
+	in := participants.RemoveInput{ID: m.Wedding, Participant: id}
+	if quiet {
+		in.Notify = "false"
+	}
+	return m.Participants.Remove(ctx, in)
 }

@@ -13,7 +13,7 @@ func (m *mirror) predecessors(ctx context.Context, newcomers []string) (supplier
 	if m.AwaitMessages == nil {
 		return nil, nil
 	}
-	w, err := m.WeddingOrNew(ctx, m.Wedding)
+	w, err := m.read(ctx)
 	if err != nil {
 		return nil, err
 	}

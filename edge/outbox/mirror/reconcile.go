@@ -31,7 +31,7 @@ type step struct {
 
 // reconcile is [Apply] for writes with a [Reading]. The baseline is stored before and after the writes. After a crash between the two, it
 // names the fields that wedsync may or may not have got, even if the product has changed them back.
-func reconcile(ctx context.Context, env Env, writes Writes) ([]error, error) {
+func reconcile(ctx context.Context, env environment, writes Writes) ([]error, error) {
 	t, err := parseTables(writes.Reading.Tables)
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -21,7 +22,7 @@ func (m *mirror) refusalOf(err error) string {
 	if m.shortage.note(err) {
 		return errNoRoom.Error()
 	}
-	p := m.ProblemOf(err)
+	p := op.ProblemOf(err)
 	raced := p.Code == problem.Conflict || p.Code == problem.PreconditionFailed
 	temporary := p.Status >= http.StatusInternalServerError || p.Retry > 0 || raced
 	reason := p.Detail
@@ -52,10 +53,10 @@ func (m *mirror) refuseIfInvalid(writes []int, err error) error {
 
 // invalidField returns the field that makes a write invalid according to err, or "".
 func (m *mirror) invalidField(err error) string {
-	if m.refusalOf(err) == "" || len(m.ProblemOf(err).Errors) == 0 {
+	if m.refusalOf(err) == "" || len(op.ProblemOf(err).Errors) == 0 {
 		return ""
 	}
-	return m.ProblemOf(err).Errors[0].Field
+	return op.ProblemOf(err).Errors[0].Field
 }
 
 // refuseField leaves out the field that err names, and reports whether it has. The other fields are not applied without one that decides

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
@@ -25,7 +24,7 @@ func (s *subject) replacesItems(ctx context.Context, trial *mirror) bool {
 	if removed == 0 || len(added) < removed {
 		return false
 	}
-	trial.Backend = rehearsal{Backend: trial.Backend, wedding: s.withNewcomers(trial)}
+	trial.rehearsed = s.withNewcomers(trial)
 	if trial.writeFacts(ctx, nil) != nil {
 		return false
 	}
@@ -47,18 +46,4 @@ func (s *subject) withNewcomers(m *mirror) *wedding.Wedding {
 		}
 	}
 	return &w
-}
-
-// rehearsal is a Backend that checks the edits of one wedding, and applies none.
-type rehearsal struct {
-	Backend
-	wedding *wedding.Wedding
-}
-
-func (r rehearsal) WeddingOrNew(context.Context, string) (*wedding.Wedding, error) {
-	return r.wedding, nil
-}
-
-func (r rehearsal) Edit(_ context.Context, _ string, fill func(*wedding.Wedding, *weddings.Edit) error) error {
-	return fill(r.wedding, new(weddings.Edit))
 }

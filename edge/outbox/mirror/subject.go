@@ -12,11 +12,12 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/edge/internal/visible"
 )
 
 // subject has the three versions of a wedding or a contact: the product's, the one that was last read, and wedsync's.
 type subject struct {
-	env Env
+	env environment
 	*tables
 	name string
 	base baseline
@@ -27,7 +28,7 @@ type subject struct {
 }
 
 // openSubject reads a subject's baseline and wedsync's version. marks has the writes in the outbox.
-func openSubject(ctx context.Context, env Env, name string, t *tables, marks *mirror) (_ *subject, err error) {
+func openSubject(ctx context.Context, env environment, name string, t *tables, marks *mirror) (_ *subject, err error) {
 	s := &subject{env: env, tables: t, name: name}
 	if s.base, err = env.loadBaseline(ctx, name); err != nil {
 		return nil, err
@@ -72,7 +73,7 @@ func (s *subject) resolve(ctx context.Context, key string, marks *mirror) (strin
 	if err != nil || id != key || s.base.Existed || !event.ParseWeddingName(key).IsNumber() {
 		return id, err
 	}
-	found, err := s.env.WeddingOrNew(ctx, key)
+	found, err := visible.WeddingOrNew(ctx, s.env.Weddings, key)
 	if err != nil || found.V == 0 || found.Named(explicit) || !s.contradicts(found, marks) {
 		return key, err
 	}
@@ -104,7 +105,7 @@ func (s *subject) refresh(ctx context.Context) error {
 		}
 		return nil
 	}
-	w, _, err := s.env.ReadWedding(ctx, s.id)
+	w, _, err := visible.FindWedding(ctx, s.env.Weddings, s.id)
 	if errors.Is(err, facts.ErrNotFound) {
 		return nil
 	} else if err != nil {

@@ -53,7 +53,7 @@ func (m *mirror) welcome(ctx context.Context, notify map[string]bool) error {
 	if !m.Quiet {
 		return m.Weddings.Welcome(ctx, m.Wedding, notify, false)
 	}
-	w, err := m.WeddingOrNew(ctx, m.Wedding)
+	w, err := m.read(ctx)
 	if err != nil {
 		return err
 	}

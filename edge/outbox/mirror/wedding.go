@@ -9,11 +9,15 @@ import (
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/planning/weddings"
+	stored "github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // The only fields of setAgency and setCouple.
@@ -73,14 +77,14 @@ func (m *mirror) unrefused() (writes []int) {
 
 // current returns the wedding with the effects of an interrupted attempt, or else its first record.
 func (m *mirror) current(ctx context.Context) (*wedding.Wedding, error) {
-	w, err := m.WeddingOrNew(ctx, m.Wedding)
+	w, err := m.read(ctx)
 	if err != nil || m.Interrupted == nil {
 		return w, err
 	}
 	if err := m.Weddings.AwaitEarlierEdits(ctx, w); err != nil {
 		return nil, err
 	}
-	return m.WeddingOrNew(ctx, m.Wedding)
+	return m.read(ctx)
 }
 
 // removeWedding deletes the wedding if a write asks for that, which makes the earlier writes pointless. It reports whether the later
@@ -95,7 +99,7 @@ func (m *mirror) removeWedding(ctx context.Context) (gone bool, err error) {
 			return false, err
 		}
 	}
-	err = m.DeleteWedding(ctx, m.Wedding)
+	err = m.Facts.Delete(ctx, weddings.DeleteInput{ID: m.Wedding})
 	if unless(problem.WeddingUnknown, err) != nil {
 		return false, m.refuseIfInvalid(n.rows, err)
 	}
@@ -120,7 +124,8 @@ func (m *mirror) assign(ctx context.Context, w *wedding.Wedding) error {
 // moveTo gives the wedding to another agency. If only the former agency's own suppliers are in the way, they leave the wedding, because that
 // agency would otherwise keep reading it. Their roles then show as vacant.
 func (m *mirror) moveTo(ctx context.Context, w *wedding.Wedding, agency string) error {
-	err := m.Assign(ctx, m.Wedding, agency)
+	assignment := weddings.AssignInput{ID: m.Wedding, Body: weddings.AssignInputBody{Agency: agency}}
+	_, err := m.Facts.Assign(ctx, assignment)
 	if m.invalidField(err) != agencyField || w.Agency == "" || event.AgencyOfID(w.ID) != "" {
 		return err
 	}
@@ -128,7 +133,7 @@ func (m *mirror) moveTo(ctx context.Context, w *wedding.Wedding, agency string) 
 	if err := m.dismissQuietly(ctx, isAgencysOwn); err != nil {
 		return err
 	}
-	return m.Assign(ctx, m.Wedding, agency)
+	return op.Err(m.Facts.Assign(ctx, assignment))
 }
 
 func (m *mirror) storeCouple(ctx context.Context) error {
@@ -139,7 +144,7 @@ func (m *mirror) storeCouple(ctx context.Context) error {
 	var addresses []string
 	err := n.given(false).decode(map[string]any{coupleAddressesField: &addresses})
 	if err == nil {
-		err = m.SetCoupleAddresses(ctx, m.Wedding, append([]string{}, addresses...))
+		_, err = m.Participants.PutCouple(ctx, op.ForWedding(m.Wedding, participants.CoupleAddresses{Addresses: append([]string{}, addresses...)}))
 	}
 	if len(addresses) == 0 {
 		err = unless(problem.WeddingUnknown, err)
@@ -162,14 +167,14 @@ func (m *mirror) writeFacts(ctx context.Context, joining []string) error {
 		if m.refuseField(facts, err) {
 			continue
 		}
-		w, unread := m.WeddingOrNew(ctx, m.Wedding)
+		w, unread := m.read(ctx)
 		if unread != nil {
 			return unread
 		}
 		if m.refuseItemField(w, items, err) {
 			continue
 		}
-		if err := m.refuseIfInvalid(m.invalidRows(m.ProblemOf(err), facts, items), err); err != nil {
+		if err := m.refuseIfInvalid(m.invalidRows(op.ProblemOf(err), facts, items), err); err != nil {
 			return err
 		}
 	}
@@ -202,7 +207,7 @@ func (m *mirror) invalidRows(p *problem.Problem, facts *netChange, items []*netC
 }
 
 func (m *mirror) patch(ctx context.Context, change *netChange, items []*netChange, joining []string) error {
-	return m.Edit(ctx, m.Wedding, func(w *wedding.Wedding, e *weddings.Edit) error {
+	return m.edit(ctx, func(w *wedding.Wedding, e *stored.Edit) error {
 		given, err := m.factChanges(w, change)
 		if err != nil {
 			return err
@@ -210,7 +215,7 @@ func (m *mirror) patch(ctx context.Context, change *netChange, items []*netChang
 		maps.DeleteFunc(given, func(name string, _ json.RawMessage) bool { return m.statedSinceHold(w, name) })
 		items := slices.DeleteFunc(slices.Clone(items), func(n *netChange) bool { return m.statedSinceHold(w, facts.ItemPrefix+n.id) })
 		moved := w.Moved(given)
-		if e.Changes, err = m.ItemChanges(moved, m.givenItems(w, moved, items)); err != nil {
+		if e.Changes, err = weddings.ItemChanges(moved, nil, m.givenItems(w, moved, items), true); err != nil {
 			return err
 		}
 		maps.Copy(e.Changes, given)
@@ -240,7 +245,7 @@ func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (facts.Changes, e
 	for name, value := range n.given(undescribed) {
 		stated := w.Facts[name] != nil
 		repeats := stated && n.fields[name] == nil
-		known, isFact := m.Field(name)
+		known, isFact := weddings.Field(name)
 		clearsNothing := !stated && string(value) == jsonNull && known
 		switch {
 		case known && !isFact:
@@ -256,11 +261,27 @@ func (m *mirror) factChanges(w *wedding.Wedding, n *netChange) (facts.Changes, e
 	if len(changes) == 0 {
 		return changes, nil
 	}
-	return m.ReadFacts(changes)
+	return m.Facts.ReadFacts(changes)
 }
 
 // ignoresDate reports whether the status among the product's facts keeps their start and end from counting. A date would end that status.
 func ignoresDate(w *wedding.Wedding, fields Fields) bool {
 	status := fields.text(facts.Status)
 	return status == facts.Postponed || status == facts.Cancelled && w.Facts.Status() == facts.Cancelled
+}
+
+// read returns the wedding, which is empty if none is stored.
+func (m *mirror) read(ctx context.Context) (*wedding.Wedding, error) {
+	if m.rehearsed != nil {
+		return m.rehearsed, nil
+	}
+	return visible.WeddingOrNew(ctx, m.Weddings, m.Wedding)
+}
+
+// edit applies the edit that fill describes.
+func (m *mirror) edit(ctx context.Context, fill func(*wedding.Wedding, *stored.Edit) error) error {
+	if m.rehearsed != nil {
+		return fill(m.rehearsed, new(stored.Edit))
+	}
+	return m.Facts.Apply(ctx, m.Wedding, fill)
 }

@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/export"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 // DeadCmd is "wedsync dead".
@@ -109,7 +109,7 @@ func (c deadDiscardCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer
 // eachDead applies an action to each dead letter, and stops at the first error. done says what the action has done.
 func eachDead(p cli.Printer, seqs []uint64, done string, action func(seq uint64) cli.Response) error {
 	for _, seq := range seqs {
-		answer, text, err := cli.Decode[server.ReplayedOne](action(seq))
+		answer, text, err := cli.Decode[deliveries.ReplayedOne](action(seq))
 		if err != nil {
 			return fmt.Errorf("dead letter %d: %w", seq, err)
 		}
@@ -136,7 +136,7 @@ func (c deadReplayCmd) replayAll(ctx context.Context, node *cli.Client, p cli.Pr
 	var rows [][]string
 	failed, superseded := 0, 0
 	for {
-		page, text, err := cli.Decode[server.Replayed](node.Response(node.Raw.ReplayDeadLetters(ctx, body, nil)))
+		page, text, err := cli.Decode[deliveries.ReplayedMany](node.Response(node.Raw.ReplayDeadLetters(ctx, body, nil)))
 		if err != nil {
 			return err
 		}

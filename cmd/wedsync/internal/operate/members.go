@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/nodes"
 )
 
 // MembersCmd is "wedsync members".
@@ -38,7 +38,7 @@ Examples:
 func (membersListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	head := []string{"name", "roles", "state", "shards", "log", "lag", "version", "gossip", "http", "started", "troubles"}
 	pages := func(string) (any, error) { return node.Raw.Members(ctx, nil) }
-	return cli.ListAll(node, p, pages, head, func(m server.Member) []string {
+	return cli.ListAll(node, p, pages, head, func(m nodes.Member) []string {
 		at := cli.OrZero(m.Addresses)
 		return []string{
 			m.Name, strings.Join(m.Roles, ","), m.State, strconv.Itoa(len(m.Shards)), m.Log, cli.Count(m.Lag), m.Version, at.Gossip, at.HTTP, cli.Timestamp(m.StartedAt), brief(m.Troubles),

@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/export"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 // findFlags select a time range and a page of a ClickHouse search.
@@ -156,10 +156,10 @@ Example:
 }
 
 func (c deliveriesShowCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	return cli.Render(p, node.Response(node.Raw.GetDelivery(ctx, c.ID, nil)), func(d server.Delivered) error { return printDelivery(p, d) })
+	return cli.Render(p, node.Response(node.Raw.GetDelivery(ctx, c.ID, nil)), func(d deliveries.Traced) error { return printDelivery(p, d) })
 }
 
-func printDelivery(p cli.Printer, d server.Delivered) error {
+func printDelivery(p cli.Printer, d deliveries.Traced) error {
 	if len(d.Ends) == 0 {
 		p.Say("pending")
 	}

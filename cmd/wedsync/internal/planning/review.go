@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
-	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 type weddingsReviewCmd struct {
@@ -42,7 +42,7 @@ func (c weddingsReviewCmd) Run(ctx context.Context, node *cli.Client, p cli.Prin
 	default:
 		return listUnreviewed(ctx, node, p)
 	}
-	r, _, err := cli.Decode[server.Reviewed](response)
+	r, _, err := cli.Decode[weddings.Reviewed](response)
 	switch {
 	case err != nil:
 		return err
@@ -54,11 +54,11 @@ func (c weddingsReviewCmd) Run(ctx context.Context, node *cli.Client, p cli.Prin
 
 func listUnreviewed(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	params := &api.ListUnreviewedParams{Limit: 1000}
-	all, _, err := cli.Decode[server.Unreviewed](node.Response(node.Raw.ListUnreviewed(ctx, params)))
+	all, _, err := cli.Decode[weddings.Unreviewed](node.Response(node.Raw.ListUnreviewed(ctx, params)))
 	for err == nil && all.Next != "" {
-		var page server.Unreviewed
+		var page weddings.Unreviewed
 		params.After = all.Next
-		page, _, err = cli.Decode[server.Unreviewed](node.Response(node.Raw.ListUnreviewed(ctx, params)))
+		page, _, err = cli.Decode[weddings.Unreviewed](node.Response(node.Raw.ListUnreviewed(ctx, params)))
 		all.Items, all.Next = append(all.Items, page.Items...), page.Next
 	}
 	if err != nil {
@@ -68,7 +68,7 @@ func listUnreviewed(ctx context.Context, node *cli.Client, p cli.Printer) error 
 		return p.Result(all, "no upcoming wedding needs a review")
 	}
 	p.Say("Changes and answers %s may be missing. Reminders and earlier deliveries are paused for these weddings:\n", all.Missing)
-	return cli.List(p, all.Items, []string{"id", "couple", "start"}, func(w server.UnreviewedWedding) []string {
+	return cli.List(p, all.Items, []string{"id", "couple", "start"}, func(w weddings.UnreviewedWedding) []string {
 		return []string{w.ID, cli.Short(w.Couple, 40), w.Start}
 	})
 }

@@ -9,22 +9,22 @@ import (
 	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/nodes"
 )
 
 // actorsView is the view model of the actors page.
 type actorsView struct {
 	observer.ActorList
-	filter    api.ActorFilter
+	filter    nodes.ActorFilter
 	unhealthy int
 	wrong     string // why the filter is invalid
 }
 
 func (h *Handler) actors(v *site.Visit) (site.Screen, error) {
-	x := actorsView{filter: api.ActorFilter{Node: v.Trimmed("node"), Shard: v.Trimmed("shard"), Kind: v.Trimmed("kind"), ID: v.Trimmed("id")}}
+	x := actorsView{filter: nodes.ActorFilter{Node: v.Trimmed("node"), Shard: v.Trimmed("shard"), Kind: v.Trimmed("kind"), ID: v.Trimmed("id")}}
 	var err error
-	if x.ActorList, err = v.Actors(v.Context(), x.filter); err != nil {
+	if x.ActorList, err = v.Nodes.Actors(v.Context(), x.filter); err != nil {
 		p := problem.Of(err)
 		if p.Code != problem.FieldInvalid && p.Code != problem.MemberUnknown {
 			return site.Screen{}, err
@@ -48,7 +48,7 @@ func actorKinds() []string {
 
 // counted returns the number of actors with its noun, such as "3 matching actors".
 func (x *actorsView) counted() string {
-	if x.filter == (api.ActorFilter{}) {
+	if x.filter == (nodes.ActorFilter{}) {
 		return site.CountOf(x.Total, "actor", "actors")
 	}
 	if x.filter.Kind == "job" {

@@ -5,19 +5,20 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/settings"
 )
 
 const agenciesPath = "/admin/agencies"
 
 func (*Handler) routeAgencies(s *site.Router) {
 	s.Page(site.Page{Path: agenciesPath, Name: "Agencies", Icon: "people", Group: site.OperationsGroup, Scope: access.Admin, Show: func(v *site.Visit) (site.Screen, error) {
-		all, err := v.Agencies(v.Context())
+		all, err := op.Items(v.Settings.ListAgencies(v.Context(), op.Everything()))
 		return site.Screen{Title: "Agencies", Body: agenciesBody(all)}, err
 	}})
 	s.Act(agenciesPath, func(v *site.Visit) (templ.Component, error) {
-		all, err := v.Agencies(v.Context())
+		all, err := op.Items(v.Settings.ListAgencies(v.Context(), op.Everything()))
 		for _, other := range all {
 			if other.ID == v.PostFormValue("id") {
 				err = site.WrongField(problem.FieldInvalid, "id", other.Name+" has this ID; choose another one")
@@ -26,6 +27,6 @@ func (*Handler) routeAgencies(s *site.Router) {
 		if err != nil {
 			return nil, err
 		}
-		return site.GoTo(agenciesPath), v.ChangeAgency(v.Context(), v.PostFormValue("id"), api.SettingsChange{"name": v.PostFormValue("name")})
+		return site.GoTo(agenciesPath), op.Err(v.Settings.PatchAgency(v.Context(), settings.PatchAgencyInput{ID: v.PostFormValue("id"), Body: settings.Change{"name": v.PostFormValue("name")}}))
 	})
 }

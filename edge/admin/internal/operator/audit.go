@@ -6,8 +6,9 @@ import (
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/reports"
 )
 
 const auditPath = "/admin/audit"
@@ -17,7 +18,7 @@ const auditShown = 50
 
 // auditView is the view model of the audit page.
 type auditView struct {
-	filter   api.AuditFilter
+	filter   reports.AuditFilter
 	names    map[string]string // integration names by ID
 	mappings map[string]string // mapping titles by ID
 	couple   site.CoupleFunc
@@ -28,9 +29,9 @@ type auditView struct {
 
 // newAuditView reads the filter from the URL. It returns the view even if the filter is invalid.
 func newAuditView(v *site.Visit) (x *auditView, err error) {
-	x = &auditView{names: v.Titles(), mappings: v.MappingTitles(), couple: v.Couple, filter: api.AuditFilter{
+	x = &auditView{names: v.Titles(), mappings: v.MappingTitles(), couple: v.Couple, filter: reports.AuditFilter{
 		Actor: v.Trimmed("actor"), Action: v.Trimmed("action"), Target: v.Trimmed("target"), Outcome: v.Trimmed("outcome"),
-		Paging: api.Paging{Since: v.Trimmed("since"), Until: v.Trimmed("until"), After: v.Query("after"), Limit: auditShown},
+		Paging: op.Paging{Since: v.Trimmed("since"), Until: v.Trimmed("until"), After: v.Query("after"), Limit: auditShown},
 	}}
 	x.filter.Target, err = x.idOf(x.filter.Target)
 	return x, err
@@ -39,7 +40,7 @@ func newAuditView(v *site.Visit) (x *auditView, err error) {
 func (h *Handler) audit(v *site.Visit) (site.Screen, error) {
 	x, err := newAuditView(v)
 	if err == nil {
-		x.rows, x.next, err = v.FindAudit(v.Context(), x.filter)
+		x.rows, x.next, err = op.Paged(v.Reports.Audit(v.Context(), x.filter))
 	}
 	x.wrong, err = inlineError(err)
 	return site.Screen{Title: "Audit", Body: auditBody(v, x)}, err

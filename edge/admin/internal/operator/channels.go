@@ -13,8 +13,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/channels"
 )
 
 const (
@@ -38,7 +39,7 @@ func eventURL(channel, id string) string {
 // channelsView is the view model of the channel search.
 type channelsView struct {
 	pattern string
-	found   []api.Channel
+	found   []channels.FoundChannel
 	wrong   string // why the pattern is invalid
 }
 
@@ -49,7 +50,7 @@ func (h *Handler) channels(v *site.Visit) (site.Screen, error) {
 		pattern += "**"
 	}
 	var err error
-	c.found, err = v.Channels(v.Context(), pattern)
+	c.found, err = op.Items(v.Channels.Find(v.Context(), channels.Filter{Pattern: pattern}))
 	if p := problem.Of(err); err != nil && p.Code == problem.FieldInvalid {
 		c.wrong, err = p.Detail, nil
 	}
@@ -89,32 +90,32 @@ func (h *Handler) channel(v *site.Visit) (site.Screen, error) {
 	if c.wanted != "" {
 		read = historyMost
 	}
-	logged, err := v.History(v.Context(), c.name, read)
+	logged, err := v.Channels.History(v.Context(), channels.HistoryInput{Name: c.name, Limit: read})
 	if err != nil {
 		return site.Screen{}, err
 	}
 	if c.wanted != "" {
-		if at := indexOfEvent(logged, c.wanted); at >= 0 { // turn to its page
-			c.page = (len(logged)-1-at)/historyShown + 1
+		if at := indexOfEvent(logged.Events, c.wanted); at >= 0 { // turn to its page
+			c.page = (len(logged.Events)-1-at)/historyShown + 1
 		}
 	}
-	c.fill(logged)
-	if c.present, err = v.Presence(v.Context(), c.name); err != nil {
+	c.fill(logged.Events)
+	if c.present, err = v.Channels.Presence(v.Context(), channels.Ref{Name: c.name}); err != nil {
 		c.absent = problem.Of(err).Detail
 	}
 	return site.Screen{Title: c.name, Body: channelBody(v, &c), Live: []site.Part{{ID: "history", Body: historyPart(v, &c)}, {ID: "present", Body: presentPart(&c)}}}, nil
 }
 
 // indexOfEvent returns the position of the event with an ID, or -1.
-func indexOfEvent(logged []api.Logged, id string) int {
-	return slices.IndexFunc(logged, func(e api.Logged) bool {
+func indexOfEvent(logged []channels.Logged, id string) int {
+	return slices.IndexFunc(logged, func(e channels.Logged) bool {
 		var head struct{ ID string }
 		return json.Unmarshal(e.Event, &head) == nil && head.ID == id
 	})
 }
 
 // fill copies the current page's events into the view, newest first.
-func (c *channelView) fill(logged []api.Logged) {
+func (c *channelView) fill(logged []channels.Logged) {
 	c.pages = max(1, (len(logged)+historyShown-1)/historyShown)
 	c.page = min(c.page, c.pages)
 	end := max(len(logged)-(c.page-1)*historyShown, 0)
@@ -134,7 +135,7 @@ func (c *channelView) url(page int) string {
 
 // sendToken sends the token with which the live tail subscribes to the channel.
 func (h *Handler) sendToken(w http.ResponseWriter, v *site.Visit) {
-	token, err := v.Listen(v.Context(), v.PathValue("name"))
+	token, err := v.Channels.Listen(v.Context(), v.PathValue("name"))
 	if err != nil {
 		problem.Write(w, v.Request, problem.Of(err))
 		return

@@ -12,8 +12,9 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/nodes"
 )
 
 func (h *Handler) routeCluster(s *site.Router) {
@@ -22,14 +23,14 @@ func (h *Handler) routeCluster(s *site.Router) {
 		if node := v.PostFormValue("node"); node != v.Server.Config.Node { // a load balancer sent the form to another node
 			return nil, problem.New(problem.FieldInvalid, "this request reached node %s, not %.100q; to drain a node, open this page at that node's own address", v.Server.Config.Node, node)
 		}
-		return site.Done(v.Server.Config.Node + " has handed over its shards. It keeps serving clients until it is stopped."), v.Drain(v.Context())
+		return site.Done(v.Server.Config.Node + " has handed over its shards. It keeps serving clients until it is stopped."), v.Nodes.Drain(v.Context(), op.None{})
 	})
 	s.Act(site.ClusterPath+"/nodes/{name}/remove", func(v *site.Visit) (templ.Component, error) {
 		name := v.PathValue("name")
 		if v.FormValue("name") != name {
 			return nil, problem.New(problem.FieldInvalid, "enter the node's name to confirm its removal: %.100s", name)
 		}
-		return site.Done(name + " was removed from the cluster. Its data is replicated to any core node that lacks it."), v.RemoveMember(v.Context(), name)
+		return site.Done(name + " was removed from the cluster. Its data is replicated to any core node that lacks it."), v.Nodes.RemoveMember(v.Context(), nodes.MemberRef{Name: name})
 	})
 }
 
@@ -47,7 +48,7 @@ const (
 
 // clusterView is the view model of the cluster page.
 type clusterView struct {
-	nodes  []api.Member
+	nodes  []nodes.Member
 	shards int // total over all nodes
 	up     int
 	leader string
@@ -55,11 +56,11 @@ type clusterView struct {
 	lost   string // why the event log cannot store anything, from the incident; empty if it can
 	lag    uint64 // lag of the slowest replica
 	others bool   // another worker or core node is up to take over this node's shards
-	self   api.Member
+	self   nodes.Member
 }
 
 func (h *Handler) cluster(v *site.Visit) (site.Screen, error) {
-	nodes, err := v.Members(v.Context())
+	nodes, err := op.Items(v.Nodes.Members(v.Context(), op.None{}))
 	if err != nil {
 		return site.Screen{}, err
 	}
@@ -123,14 +124,14 @@ func (c *clusterView) drains() bool {
 }
 
 // removable reports whether a node is missing but still counts as a member of the event log.
-func removable(n *api.Member) bool { return n.State == nodeMissing }
+func removable(n *nodes.Member) bool { return n.State == nodeMissing }
 
 func removeURL(name string) string {
 	return site.ClusterPath + "/nodes/" + url.PathEscape(name) + "/remove"
 }
 
 // nodeTone returns the state whose icon and color represent a node.
-func nodeTone(n *api.Member) string {
+func nodeTone(n *nodes.Member) string {
 	logTroubled := n.Log == "behind" || n.Log == "offline" || n.Log == "unknown"
 	switch {
 	case n.State == nodeMissing || n.State == nodeFailed:
@@ -142,7 +143,7 @@ func nodeTone(n *api.Member) string {
 }
 
 // nodeWords describes a node's problems, or explains its state.
-func nodeWords(n *api.Member) string {
+func nodeWords(n *nodes.Member) string {
 	if len(n.Troubles) > 0 {
 		return site.Sentence(strings.Join(n.Troubles, "; "))
 	}
@@ -163,7 +164,7 @@ func nodeWords(n *api.Member) string {
 }
 
 // logWords describes a node's role in the event log.
-func logWords(n *api.Member) string {
+func logWords(n *nodes.Member) string {
 	words := map[string]string{
 		logLeads:   "Leader",
 		"replica":  "Replica",
@@ -177,7 +178,7 @@ func logWords(n *api.Member) string {
 }
 
 // owns reports whether a node owns a shard.
-func owns(n *api.Member, shard int) bool { return slices.Contains(n.Shards, shard) }
+func owns(n *nodes.Member, shard int) bool { return slices.Contains(n.Shards, shard) }
 
 // ranges formats ascending numbers as ranges, such as "0–3, 7".
 func ranges(all []int) string {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/nodes"
 )
 
 func clusterBody(v *site.Visit, c *clusterView) templ.Component {
@@ -189,7 +189,7 @@ func clusterPart(v *site.Visit, c *clusterView) templ.Component {
 	})
 }
 
-func clusterRow(v *site.Visit, c *clusterView, n *api.Member) templ.Component {
+func clusterRow(v *site.Visit, c *clusterView, n *nodes.Member) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

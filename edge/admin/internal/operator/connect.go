@@ -13,9 +13,11 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
+	"github.com/wedsync/wedsync/edge/service/mappings"
 )
 
 const connectPath = "/admin/connect"
@@ -58,7 +60,7 @@ func (h *Handler) chooseVendor(v *site.Visit) (site.Screen, error) {
 	if chosen == "" {
 		search := v.Trimmed("q")
 		var begun []site.Member
-		all, _ := v.Integrations(v.Context(), "", site.Everything) // on error, omit the unfinished setups
+		all, _ := op.Items(v.Integrations.List(v.Context(), integrations.Filter{Limit: op.NoLimit})) // on error, omit the unfinished setups
 		for _, in := range all {
 			if m := (site.Member{Integration: in}); m.Begun() {
 				begun = append(begun, m)
@@ -67,8 +69,8 @@ func (h *Handler) chooseVendor(v *site.Visit) (site.Screen, error) {
 		return site.Screen{Title: "Connect a vendor", Body: vendorChoice(search, vendorsFor(search), begun)}, nil
 	}
 	if token := v.Query("form"); token != "" {
-		made, _ := v.Made(v.Context(), token)
-		if _, err := v.Integration(v.Context(), made); err == nil {
+		made := integrations.IDOfForm(v.Context(), token)
+		if _, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: made}); err == nil {
 			return site.Screen{Body: site.GoTo(connectPath + "/" + made)}, nil // the admin went back to a form that was already submitted
 		}
 	}
@@ -84,14 +86,14 @@ func pathVendor(v *site.Visit) (contract.Description, error) {
 }
 
 func (h *Handler) checkNew(v *site.Visit, d contract.Description) (templ.Component, error) {
-	wrong, err := v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: api.SettingsOf(v.PostForm, d.Settings), Secrets: api.SecretsOf(v.PostForm, d.Secrets)})
+	wrong, err := v.Integrations.Check(v.Context(), integrations.Checked{Vendor: d.Vendor, Settings: integrations.SettingsOf(v.PostForm, d.Settings), Secrets: integrations.SecretsOf(v.PostForm, d.Secrets)})
 	return fieldErrors(d, wrong), err
 }
 
 // create validates the form and stores a paused integration.
 func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component, error) {
-	settings, secrets := api.SettingsOf(v.PostForm, d.Settings), api.SecretsOf(v.PostForm, d.Secrets)
-	wrong, err := v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: settings, Secrets: secrets})
+	settings, secrets := integrations.SettingsOf(v.PostForm, d.Settings), integrations.SecretsOf(v.PostForm, d.Secrets)
+	wrong, err := v.Integrations.Check(v.Context(), integrations.Checked{Vendor: d.Vendor, Settings: settings, Secrets: secrets})
 	if err != nil {
 		return nil, err
 	}
@@ -106,17 +108,17 @@ func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component
 	if !everybody && len(owner) == 0 && !v.Caller().Bound() {
 		return nil, site.WrongField(problem.FieldInvalid, "owner", "enter the supplier's ID, such as 42, or choose to send the events of all suppliers")
 	}
-	made, err := v.CreateOnce(v.Context(), v.PostFormValue("form"), api.Integration{
+	made, err := v.Integrations.Create(op.WithFormToken(v.Context(), v.PostFormValue("form")), op.BodyOf(integrations.Integration{
 		Name: strings.TrimSpace(v.PostFormValue("name")), Vendor: d.Vendor, Category: cmp.Or(d.Category, event.Category(strings.TrimSpace(v.PostFormValue("category")))),
 		Owner: owner, Everybody: everybody, Settings: settings, Channel: strings.TrimSpace(v.PostFormValue("channel")),
 		Unencrypted: v.PostFormValue("unencrypted") != "",
 		Paused:      &event.Pause{Reason: site.BeingConnected, By: v.Caller().Actor(), At: v.Now().UTC()},
-	})
+	}))
 	if err != nil {
 		return nil, err
 	}
 	if len(secrets) > 0 {
-		if err := v.SetSecrets(v.Context(), made.ID, secrets); err != nil {
+		if err := op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: made.ID, Body: secrets})); err != nil {
 			return nil, err
 		}
 	}
@@ -147,8 +149,8 @@ func ownPattern(owner map[string]string) string {
 }
 
 // mappingOf reads the wizard's mapping form.
-func mappingOf(v *site.Visit) api.Mapping {
-	return api.Mapping{
+func mappingOf(v *site.Visit) mappings.Mapping {
+	return mappings.Mapping{
 		Pattern: strings.TrimSpace(v.PostFormValue("pattern")), Types: listOf(v.PostFormValue("types")), Targets: []event.Target{{Integration: v.PathValue("id")}},
 	}
 }
@@ -165,7 +167,7 @@ func (h *Handler) previewMapping(v *site.Visit) (templ.Component, error) {
 		return previewText("Enter a pattern to see which events would be sent."), nil
 	}
 	m.ID = "preview"
-	c, err := v.CompareMapping(v.Context(), m, previewed)
+	c, err := v.Mappings.Preview(v.Context(), op.BodyOf(mappings.PreviewMappingInputBody{Mapping: m, Last: previewed}))
 	if err != nil {
 		return previewText(problem.Of(err).Detail), nil // a half-typed pattern is often invalid
 	}
@@ -174,12 +176,12 @@ func (h *Handler) previewMapping(v *site.Visit) (templ.Component, error) {
 }
 
 // storeMapping saves the wizard's mapping form. Submitting the same choice twice creates only one mapping.
-func storeMapping(v *site.Visit) (api.Mapping, error) {
+func storeMapping(v *site.Visit) (mappings.Mapping, error) {
 	m := mappingOf(v)
 	if err := needsPattern(m); err != nil {
 		return m, err
 	}
-	return v.CreateMappingOnce(v.Context(), v.PathValue("id")+" "+m.Pattern+" "+strings.Join(m.Types, " "), m)
+	return v.Mappings.Create(op.WithFormToken(v.Context(), v.PathValue("id")+" "+m.Pattern+" "+strings.Join(m.Types, " ")), op.BodyOf(m))
 }
 
 func (h *Handler) mapChannels(v *site.Visit) (templ.Component, error) {
@@ -200,5 +202,5 @@ func (h *Handler) switchOn(v *site.Visit, x *integrationView) (templ.Component, 
 			return nil, err
 		}
 	}
-	return site.GoTo(site.IntegrationURL(x.ID)), v.Resume(v.Context(), x.ID)
+	return site.GoTo(site.IntegrationURL(x.ID)), op.Err(v.Integrations.Resume(v.Context(), integrations.Ref{ID: x.ID}))
 }

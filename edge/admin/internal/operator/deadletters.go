@@ -12,9 +12,10 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 // deadURL returns the URL of a dead letter's page, followed by the suffix below.
@@ -26,11 +27,11 @@ func (h *Handler) routeDead(s *site.Router) {
 	s.Page(site.Page{Path: site.DeadPath, Name: "Failed deliveries", Icon: "dead", Group: site.IntegrationsGroup, Scope: access.DeadRead, Show: h.deadLetters})
 	s.Page(site.Page{Path: site.DeadPath + "/{seq}", Under: site.DeadPath, Scope: access.DeadRead, Show: site.About(seqOf, h.deadLetter)})
 	s.Act(site.DeadPath+"/{seq}/replay", site.About(seqOf, func(v *site.Visit, seq uint64) (templ.Component, error) {
-		one, err := v.Replay(v.Context(), seq)
+		one, err := v.Deliveries.Replay(v.Context(), deliveries.DeadRef{Seq: seq})
 		return letterReplayed(v, one), err
 	}))
 	s.Act(site.DeadPath+"/{seq}/discard", site.About(seqOf, func(v *site.Visit, seq uint64) (templ.Component, error) {
-		return letterDiscarded(), v.Discard(v.Context(), seq)
+		return letterDiscarded(), v.Deliveries.Discard(v.Context(), deliveries.DeadRef{Seq: seq})
 	}))
 	s.Act(site.DeadPath+"/plan", h.previewReplay)
 	s.Act(site.DeadPath+"/replay", h.replayStep)
@@ -43,10 +44,10 @@ const deadShown = 50
 
 // deadList is the view model of the list of failed deliveries.
 type deadList struct {
-	filter  api.DeadFilter
+	filter  deliveries.DeadFilter
 	names   map[string]string // integration names by ID
 	couple  site.CoupleFunc
-	letters []api.DeadLetter
+	letters []deliveries.BuriedLetter
 	after   uint64
 	next    uint64
 	wrong   string // why the filter is invalid
@@ -57,24 +58,26 @@ func (h *Handler) deadLetters(v *site.Visit) (site.Screen, error) {
 	x.after, _ = strconv.ParseUint(v.Query("after"), 10, 64) // on error, start at the beginning
 	var err error
 	if x.filter, err = deadFilterOf(v, v.URL.Query()); err == nil {
-		x.letters, x.next, err = v.DeadLetters(v.Context(), x.filter, x.after, deadShown)
+		var found deliveries.BuriedLetters
+		found, err = v.Deliveries.DeadLetters(v.Context(), deliveries.DeadPage{DeadFilter: x.filter, After: x.after, Limit: deadShown})
+		x.letters, x.next = found.Items, found.Next
 	}
 	x.wrong, err = inlineError(err)
 	return site.Screen{Title: "Failed deliveries", Body: deadListBody(v, &x), Live: []site.Part{{ID: "letters", Body: deadTable(v, &x)}}}, err
 }
 
 // deadFilterOf reads a filter from query parameters or form values.
-func deadFilterOf(v *site.Visit, from url.Values) (api.DeadFilter, error) {
+func deadFilterOf(v *site.Visit, from url.Values) (deliveries.DeadFilter, error) {
 	get := func(name string) string { return strings.TrimSpace(from.Get(name)) }
 	integration, err := v.IDOf(get("integration"))
-	return api.DeadFilter{
+	return deliveries.DeadFilter{
 		Integration: integration, Vendor: get("vendor"), Reason: get("reason"), Type: get("type"), Channel: get("channel"),
 		Since: get("since"), Until: get("until"),
 	}, err
 }
 
 // deadFields returns a filter as query parameters.
-func deadFields(f *api.DeadFilter) map[string]string {
+func deadFields(f *deliveries.DeadFilter) map[string]string {
 	return map[string]string{
 		"integration": f.Integration, "vendor": f.Vendor, "reason": f.Reason, "type": f.Type, "channel": f.Channel, "since": f.Since, "until": f.Until,
 	}
@@ -91,7 +94,7 @@ func (x *deadList) url(after uint64) string {
 
 // letterView is the view model of one dead letter, with a preview of its replay.
 type letterView struct {
-	api.DeadLetter
+	deliveries.BuriedLetter
 	vendor  string
 	name    string // the integration's name
 	couple  site.CoupleRef
@@ -101,7 +104,7 @@ type letterView struct {
 
 func (h *Handler) deadLetter(v *site.Visit, seq uint64) (_ site.Screen, err error) {
 	var x letterView
-	if x.DeadLetter, err = v.DeadLetter(v.Context(), seq); err != nil {
+	if x.BuriedLetter, err = v.Deliveries.DeadLetter(v.Context(), deliveries.DeadRef{Seq: seq}); err != nil {
 		return site.Screen{}, err
 	}
 	d := &x.Letter.Delivery
@@ -149,7 +152,7 @@ func previewOf(v *site.Visit, integration, channel string, seq uint64, unsent st
 	if !mayPreview(v) {
 		return previewView{why: notPreviewed}
 	}
-	p, err := v.Preview(v.Context(), integration, channel, seq)
+	p, err := v.Integrations.Preview(v.Context(), integrations.PreviewInput{ID: integration, Body: integrations.PreviewedEvent{Channel: channel, Seq: seq}})
 	switch {
 	case err != nil:
 		return previewView{why: problem.Of(err).Detail}
@@ -164,7 +167,7 @@ func previewOf(v *site.Visit, integration, channel string, seq uint64, unsent st
 func (h *Handler) discardChosen(v *site.Visit, seqs []uint64) (templ.Component, error) {
 	discarded := 0
 	for _, seq := range seqs {
-		if err := v.Discard(v.Context(), seq); err == nil {
+		if err := v.Deliveries.Discard(v.Context(), deliveries.DeadRef{Seq: seq}); err == nil {
 			discarded++
 		} else if problem.Of(err).Code != problem.DeadLetterUnknown {
 			return nil, err

@@ -17,7 +17,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 func deadListBody(v *site.Visit, x *deadList) templ.Component {
@@ -75,7 +75,7 @@ func deadListBody(v *site.Visit, x *deadList) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = typeField(x.filter.Type, v.KnownTypes(v.Context())).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = typeField(x.filter.Type, v.Channels.KnownTypes(v.Context())).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -298,7 +298,7 @@ func deadTable(v *site.Visit, x *deadList) templ.Component {
 	})
 }
 
-func deadRow(v *site.Visit, x *deadList, l *api.DeadLetter) templ.Component {
+func deadRow(v *site.Visit, x *deadList, l *deliveries.BuriedLetter) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -1518,7 +1518,7 @@ func letterAbout(v *site.Visit, x *letterView) templ.Component {
 	})
 }
 
-func letterReplayed(v *site.Visit, one api.ReplayedOne) templ.Component {
+func letterReplayed(v *site.Visit, one deliveries.Replayed) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

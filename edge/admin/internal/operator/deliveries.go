@@ -12,12 +12,14 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // selection is the delivery filter of a page, as given in its URL.
-type selection struct{ api.Sought }
+type selection struct{ deliveries.Filter }
 
 // filter is one field of the filter form.
 type filter struct {
@@ -101,14 +103,14 @@ const deliveriesShown = 50
 type deliveriesView struct {
 	selection
 	rows     []analytics.DeliveryRow
-	waiting  []api.Waits
+	waiting  []deliveries.WaitingDelivery
 	next     string
 	wrong    string
 	names    map[string]string // integration names by ID
 	couple   site.CoupleFunc
-	weddings []api.Wedding     // the weddings whose couple matches the search
-	inLine   uint64            // pending deliveries that match the filter
-	affected []affectedWedding // set only if the list is not filtered by wedding
+	weddings []weddings.FoundWedding // the weddings whose couple matches the search
+	inLine   uint64                  // pending deliveries that match the filter
+	affected []affectedWedding       // set only if the list is not filtered by wedding
 
 	mayGiveUp               bool
 	inLineMore              bool            // inLine is a lower bound
@@ -130,13 +132,13 @@ const (
 )
 
 // findAffected finds the weddings with pending deliveries. Upcoming weddings come first, ordered by date.
-func (x *deliveriesView) findAffected(v *site.Visit, all []api.Waits) {
+func (x *deliveriesView) findAffected(v *site.Visit, all []deliveries.WaitingDelivery) {
 	at := map[string]int{}
 	for _, w := range all {
 		if w.WeddingID == "" || !w.HeldUntil.IsZero() { // a held delivery is not due yet
 			continue
 		}
-		id := v.WeddingID(w.WeddingID)
+		id := v.Weddings.WeddingID(v.Context(), w.WeddingID)
 		i, known := at[id]
 		if !known {
 			i = len(x.affected)
@@ -169,13 +171,13 @@ func (h *Handler) deliveries(v *site.Visit) (site.Screen, error) {
 
 // find loads the selected deliveries.
 func (x *deliveriesView) find(h *Handler, v *site.Visit) (err error) {
-	s := x.Sought
+	s := x.Filter
 	if s.Integration, err = v.IDOf(s.Integration); err != nil {
 		return err
 	}
-	waiting := api.WaitingSought{
+	waiting := deliveries.WaitingFilter{
 		Wedding: s.WeddingID, Integration: s.Integration, Vendor: s.Vendor, EventID: s.EventID, EventType: s.EventType, Channel: s.Channel,
-		Paging: api.Paging{Since: s.Since},
+		Paging: op.Paging{Since: s.Since},
 	}
 	pending, err := x.findPending(v, waiting)
 	if err != nil {
@@ -186,7 +188,7 @@ func (x *deliveriesView) find(h *Handler, v *site.Visit) (err error) {
 			x.findAffected(v, pending)
 		}
 		waiting.Paging = s.Paging
-		x.waiting, x.next, err = v.FindWaiting(v.Context(), waiting)
+		x.waiting, x.next, err = op.Paged(v.Deliveries.FindWaiting(v.Context(), waiting))
 		return err
 	}
 	err = x.findFinished(h, v, s)
@@ -197,13 +199,13 @@ func (x *deliveriesView) find(h *Handler, v *site.Visit) (err error) {
 }
 
 // findPending returns the first pending deliveries that match, and counts them if there is a filter.
-func (x *deliveriesView) findPending(v *site.Visit, s api.WaitingSought) ([]api.Waits, error) {
-	filtered := s != api.WaitingSought{}
+func (x *deliveriesView) findPending(v *site.Visit, s deliveries.WaitingFilter) ([]deliveries.WaitingDelivery, error) {
+	filtered := s != deliveries.WaitingFilter{}
 	if !filtered && x.Outcome != site.WaitingOutcome {
 		return nil, nil
 	}
 	s.Limit = affectedRead
-	pending, next, err := v.FindWaiting(v.Context(), s)
+	pending, next, err := op.Paged(v.Deliveries.FindWaiting(v.Context(), s))
 	if filtered {
 		x.inLine, x.inLineMore = uint64(len(pending)), next != ""
 	}
@@ -211,7 +213,7 @@ func (x *deliveriesView) findPending(v *site.Visit, s api.WaitingSought) ([]api.
 }
 
 // findFinished loads the selected finished deliveries.
-func (x *deliveriesView) findFinished(h *Handler, v *site.Visit, s api.Sought) (err error) {
+func (x *deliveriesView) findFinished(h *Handler, v *site.Visit, s deliveries.Filter) (err error) {
 	x.rows, x.next, err = h.finishedDeliveries(v, s)
 	forbidden := !v.May(access.ChannelsRead) && !v.May(access.WeddingsRead)
 	if len(x.rows) > 0 || s.WeddingID == "" || forbidden {
@@ -219,7 +221,7 @@ func (x *deliveriesView) findFinished(h *Handler, v *site.Visit, s api.Sought) (
 	}
 	// No wedding has that ID, so treat it as a couple's name.
 	var failed error
-	x.weddings, failed = v.WeddingsByName(v.Context(), s.WeddingID)
+	x.weddings, failed = op.Items(v.Weddings.Find(v.Context(), weddings.Filter{Name: s.WeddingID, Limit: 20}))
 	if err = cmp.Or(err, failed); err == nil && len(x.weddings) == 1 {
 		s.WeddingID = x.weddings[0].ID
 		x.rows, x.next, err = h.finishedDeliveries(v, s)
@@ -236,9 +238,9 @@ type finishedPage struct {
 }
 
 // finishedDeliveries queries finished deliveries. Viewers of the same list share one query.
-func (h *Handler) finishedDeliveries(v *site.Visit, s api.Sought) ([]analytics.DeliveryRow, string, error) {
+func (h *Handler) finishedDeliveries(v *site.Visit, s deliveries.Filter) ([]analytics.DeliveryRow, string, error) {
 	p, err := h.finished.GetKeyed(selection{s}.url(), v, finishedEvery, func(v *site.Visit) (p finishedPage, err error) {
-		p.rows, p.next, err = v.FindDeliveries(v.Context(), s)
+		p.rows, p.next, err = op.Paged(v.Deliveries.Find(v.Context(), s))
 		return p, err
 	})
 	return p.rows, p.next, err
@@ -251,7 +253,7 @@ func (h *Handler) finishedDeliveries(v *site.Visit, s api.Sought) ([]analytics.D
 func (s *selection) merged() bool { return s.WeddingID != "" && s.Reason == "" && s.SlowerThan == "" }
 
 // findOutstanding loads the pending deliveries and the unreachable people that lead a couple's list.
-func (x *deliveriesView) findOutstanding(v *site.Visit, pending []api.Waits) error {
+func (x *deliveriesView) findOutstanding(v *site.Visit, pending []deliveries.WaitingDelivery) error {
 	x.waiting = pending
 	id := x.WeddingID
 	if len(x.weddings) == 1 {
@@ -261,9 +263,9 @@ func (x *deliveriesView) findOutstanding(v *site.Visit, pending []api.Waits) err
 	if x.weddingPage == "" || x.Integration != "" || x.Vendor != "" { // an unreachable person may have neither
 		return nil
 	}
-	recipients, err := v.Recipients(v.Context(), id)
+	recipients, err := v.Participants.Recipients(v.Context(), op.Wedding{ID: id})
 	x.unreachable = slices.DeleteFunc(slices.Clone(recipients.Items), func(r messaging.Row) bool { return r.State != tracking.Unreachable })
-	x.coupleName = v.CoupleName(id, "")
+	x.coupleName = v.Weddings.CoupleName(v.Context(), id, "")
 	return err
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 func deliveriesBody(v *site.Visit, x *deliveriesView) templ.Component {
@@ -183,7 +183,7 @@ func deliveryFilter(v *site.Visit, x *deliveriesView, f filter) templ.Component 
 				return templ_7745c5c3_Err
 			}
 		case "type":
-			templ_7745c5c3_Err = typeField(*f.value, v.KnownTypes(v.Context())).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = typeField(*f.value, v.Channels.KnownTypes(v.Context())).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -860,7 +860,7 @@ func affectedRows(x *deliveriesView) templ.Component {
 	})
 }
 
-func waitingRow(x *deliveriesView, w *api.Waits) templ.Component {
+func waitingRow(x *deliveriesView, w *deliveries.WaitingDelivery) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -1422,7 +1422,7 @@ func unreachableRow(x *deliveriesView, r *messaging.Row) templ.Component {
 	})
 }
 
-func pendingRow(x *deliveriesView, w *api.Waits) templ.Component {
+func pendingRow(x *deliveriesView, w *deliveries.WaitingDelivery) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

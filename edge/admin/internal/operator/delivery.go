@@ -10,8 +10,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/channels"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 // deliveryURL returns the URL of a delivery's page.
@@ -19,7 +20,7 @@ func deliveryURL(id string) string { return "/admin/delivery/" + url.PathEscape(
 
 // deliveryView is the view model of a delivery, with its attempts and its messages or rebuilt request.
 type deliveryView struct {
-	api.Delivered
+	deliveries.Traced
 	first  analytics.AttemptRow // source of the fields that all attempts share
 	sent   previewView
 	name   string // the integration's name
@@ -27,11 +28,11 @@ type deliveryView struct {
 }
 
 func (h *Handler) delivery(v *site.Visit) (site.Screen, error) {
-	found, err := v.Delivery(v.Context(), v.PathValue("id"))
+	found, err := v.Deliveries.Get(v.Context(), deliveries.Ref{ID: v.PathValue("id")})
 	if err != nil {
 		return site.Screen{}, err
 	}
-	d := deliveryView{Delivered: found}
+	d := deliveryView{Traced: found}
 	switch {
 	case len(found.Attempts) > 0:
 		d.first = found.Attempts[0]
@@ -57,7 +58,7 @@ func (h *Handler) delivery(v *site.Visit) (site.Screen, error) {
 }
 
 func giveUp(v *site.Visit) (templ.Component, error) {
-	return site.Done("Given up. You can replay it from the failed deliveries."), v.GiveUp(v.Context(), v.PathValue("id"))
+	return site.Done("Given up. You can replay it from the failed deliveries."), v.Deliveries.GiveUp(v.Context(), deliveries.Ref{ID: v.PathValue("id")})
 }
 
 // personal reports whether the delivery is a message to a person. Such a message cannot be rebuilt from its event.
@@ -77,12 +78,12 @@ func sentRequest(v *site.Visit, first *analytics.AttemptRow) previewView {
 	if strings.HasPrefix(first.Channel, event.RemindersChannel) {
 		return previewView{why: "This update is written from the wedding's facts when it is sent. Its request is not stored, and cannot be rebuilt."}
 	}
-	events, err := v.History(v.Context(), first.Channel, lookBack)
+	history, err := v.Channels.History(v.Context(), channels.HistoryInput{Name: first.Channel, Limit: lookBack})
 	if err != nil {
 		return previewView{why: problem.Of(err).Detail}
 	}
-	if at := indexOfEvent(events, first.EventID); at >= 0 {
-		return previewOf(v, first.Integration, first.Channel, events[at].Seq, "The request is not stored, and cannot be rebuilt with the current mappings and settings: ")
+	if at := indexOfEvent(history.Events, first.EventID); at >= 0 {
+		return previewOf(v, first.Integration, first.Channel, history.Events[at].Seq, "The request is not stored, and cannot be rebuilt with the current mappings and settings: ")
 	}
 	return previewView{why: "The request cannot be shown, because the event is no longer in the channel's recent history."}
 }

@@ -12,10 +12,12 @@ import (
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/export"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/service/reports"
 )
 
 // routeDownloads registers the CSV file of each list. A file takes the filters of its page, and the API checks the
@@ -107,7 +109,7 @@ func (h *Handler) downloadDeliveries(v *site.Visit, out *csvResponse) error {
 	if err := x.find(h, v); err != nil { // resolves a couple's name
 		return err
 	}
-	s := x.Sought
+	s := x.Filter
 	switch {
 	case len(x.weddings) > 1:
 		return problem.New(problem.FieldInvalid, "several couples match %.80q; choose a wedding first", s.WeddingID)
@@ -121,7 +123,7 @@ func (h *Handler) downloadDeliveries(v *site.Visit, out *csvResponse) error {
 	s.Since, s.Until, s.Limit = export.Pin(s.Since, v.Now()), export.Pin(s.Until, v.Now()), export.PageSize
 	return writeList(v, out, export.Deliveries(), func(ctx context.Context, after string) ([]analytics.DeliveryRow, string, error) {
 		s.After = after
-		return v.FindDeliveries(ctx, s)
+		return op.Paged(v.Deliveries.Find(ctx, s))
 	})
 }
 
@@ -133,12 +135,12 @@ func downloadDead(v *site.Visit, out *csvResponse) error {
 	f.Since, f.Until = export.Pin(f.Since, v.Now()), export.Pin(f.Until, v.Now())
 	return writeList(v, out, export.DeadLetters(), func(ctx context.Context, after string) ([]export.DeadLetter, string, error) {
 		seq, _ := strconv.ParseUint(after, 10, 64) // 0 for the first page
-		letters, next, err := v.DeadLetters(ctx, f, seq, export.PageSize)
-		items := lists.Map(letters, func(l api.DeadLetter) export.DeadLetter { return export.DeadLetter(l) })
-		if next == 0 {
+		letters, err := v.Deliveries.DeadLetters(ctx, deliveries.DeadPage{DeadFilter: f, After: seq, Limit: export.PageSize})
+		items := lists.Map(letters.Items, func(l deliveries.BuriedLetter) export.DeadLetter { return export.DeadLetter(l) })
+		if letters.Next == 0 {
 			return items, "", err
 		}
-		return items, strconv.FormatUint(next, 10), err
+		return items, strconv.FormatUint(letters.Next, 10), err
 	})
 }
 
@@ -151,13 +153,13 @@ func downloadAudit(v *site.Visit, out *csvResponse) error {
 	f.Since, f.Until, f.Limit = export.Pin(f.Since, v.Now()), export.Pin(f.Until, v.Now()), export.PageSize
 	return writeList(v, out, export.Audit(), func(ctx context.Context, after string) ([]analytics.AuditRow, string, error) {
 		f.After = after
-		return v.FindAudit(ctx, f)
+		return op.Paged(v.Reports.Audit(ctx, f))
 	})
 }
 
 func downloadObjectives(v *site.Visit, out *csvResponse) error {
 	o := newObjectives(v)
-	report, err := v.FindSLO(v.Context(), o.sought(), -1, o.compare)
+	report, err := v.Reports.SLO(v.Context(), reports.SLOInput{SLOFilter: o.sought(), Limit: -1, Compare: o.compare})
 	if err != nil {
 		return err
 	}

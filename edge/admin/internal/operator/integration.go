@@ -13,8 +13,12 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/service/integrations"
+	"github.com/wedsync/wedsync/edge/service/mappings"
+	"github.com/wedsync/wedsync/edge/service/reports"
 )
 
 const integrationPath = "/admin/integration/{id}"
@@ -22,23 +26,23 @@ const integrationPath = "/admin/integration/{id}"
 func (h *Handler) routeIntegration(s *site.Router) {
 	s.Page(site.Page{Path: integrationPath, Under: site.HomePath, Scope: access.IntegrationsRead, Show: site.About(pathIntegration, h.integration)})
 	s.Act(integrationPath+"/test", func(v *site.Visit) (templ.Component, error) {
-		attempt, err := v.TestType(v.Context(), v.PathValue("id"), v.PostFormValue("type"))
+		attempt, err := v.Integrations.Test(v.Context(), integrations.TestInput{ID: v.PathValue("id"), Body: integrations.TestInputBody{Type: v.PostFormValue("type")}})
 		return testResult(attempt), err
 	})
 	s.Act(integrationPath+"/pause", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Paused. Deliveries stay pending until you resume the integration."), v.Pause(v.Context(), v.PathValue("id"), strings.TrimSpace(v.PostFormValue("reason")))
+		return site.Done("Paused. Deliveries stay pending until you resume the integration."), op.Err(v.Integrations.Pause(v.Context(), integrations.PauseInput{ID: v.PathValue("id"), Body: integrations.PauseInputBody{Reason: strings.TrimSpace(v.PostFormValue("reason"))}}))
 	})
 	s.Act(integrationPath+"/resume", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Resumed. Pending deliveries are sent oldest first."), v.Resume(v.Context(), v.PathValue("id"))
+		return site.Done("Resumed. Pending deliveries are sent oldest first."), op.Err(v.Integrations.Resume(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
 	})
 	s.Act(integrationPath+"/reset-breaker", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Retrying pending deliveries now."), v.ResetBreaker(v.Context(), v.PathValue("id"))
+		return site.Done("Retrying pending deliveries now."), op.Err(v.Integrations.ResetBreaker(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
 	})
 	s.Act(integrationPath+"/delete", func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(site.HomePath), v.DeleteIntegration(v.Context(), v.PathValue("id"))
+		return site.GoTo(site.HomePath), v.Integrations.Delete(v.Context(), integrations.Ref{ID: v.PathValue("id")})
 	})
 	s.Act(integrationPath+"/reinstate", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Reinstated. The integration is active again."), v.Reinstate(v.Context(), v.PathValue("id"))
+		return site.Done("Reinstated. The integration is active again."), op.Err(v.Integrations.Reinstate(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
 	})
 }
 
@@ -67,9 +71,9 @@ type integrationView struct {
 	periods  []period
 	from     time.Time // start of the timeline
 	chart    chart
-	hourly   *api.LiveRow // statistics of the last hour; nil if the key may not read deliveries
+	hourly   *reports.LiveRow // statistics of the last hour; nil if the key may not read deliveries
 	tab      string
-	mappings []api.Mapping           // mappings that target the integration; loaded only for the events tab
+	mappings []mappings.Mapping      // mappings that target the integration; loaded only for the events tab
 	last     []analytics.DeliveryRow // latest finished deliveries
 	couple   site.CoupleFunc
 	unknown  string // why the latest deliveries are unavailable
@@ -77,7 +81,7 @@ type integrationView struct {
 }
 
 func (h *Handler) integration(v *site.Visit, x *integrationView) (_ site.Screen, err error) {
-	if x.Health, err = v.Health(v.Context(), x.ID); err != nil {
+	if x.Health, err = v.Integrations.Health(v.Context(), integrations.Ref{ID: x.ID}); err != nil {
 		x.Health = event.Health{State: event.Unknown, Reason: problem.Of(err).Detail}
 	}
 	s := site.Screen{Title: x.Title(), Charts: true, Live: []site.Part{{ID: "health", Body: healthPart(x)}, {ID: "actions", Body: actionsPart(v, x)}}}
@@ -127,7 +131,7 @@ func (x *integrationView) activity(h *Handler, v *site.Visit, live []site.Part) 
 		return nil, err
 	}
 	var err error
-	x.last, _, err = h.finishedDeliveries(v, api.Sought{Integration: x.ID, Paging: api.Paging{Limit: shownDeliveries}})
+	x.last, _, err = h.finishedDeliveries(v, deliveries.Filter{Integration: x.ID, Paging: op.Paging{Limit: shownDeliveries}})
 	x.unknown, err = inlineError(err)
 	if x.hasChart() {
 		live = append(live, site.Part{ID: "latency", Body: latencyPart(x)})
@@ -142,16 +146,16 @@ func (x *integrationView) isShared() bool { return x.Health.Shared.Addresses > 0
 func (x *integrationView) hasChart() bool { return !x.isShared() || len(x.chart.Times) > 0 }
 
 // mappingsTo returns the mappings that send events to an integration, directly or through its category.
-func mappingsTo(v *site.Visit, in *api.Integration) ([]api.Mapping, error) {
+func mappingsTo(v *site.Visit, in *integrations.Integration) ([]mappings.Mapping, error) {
 	if !v.May(access.MappingsRead) {
 		return nil, nil
 	}
-	all, err := v.Mappings(v.Context(), "", site.Everything)
-	return slices.DeleteFunc(all, func(m api.Mapping) bool { return !v.Feeds(&m, in) }), err
+	all, err := op.Items(v.Mappings.List(v.Context(), op.Everything()))
+	return slices.DeleteFunc(all, func(m mappings.Mapping) bool { return !v.Integrations.Feeds(&m, in) }), err
 }
 
 // rulesIn describes the rules of the mapping's target for this integration.
-func (x *integrationView) rulesIn(m *api.Mapping) string {
+func (x *integrationView) rulesIn(m *mappings.Mapping) string {
 	for i, t := range m.Targets {
 		if t.Integration == x.ID || t.Category != "" && t.Category == x.Category {
 			return strings.Join(site.RulesOf(&m.Targets[i]), "; ")
@@ -162,12 +166,12 @@ func (x *integrationView) rulesIn(m *api.Mapping) string {
 
 // lastHour loads the last hour's statistics from the nodes' memory.
 func (x *integrationView) lastHour(v *site.Visit) error {
-	report, err := v.Live(v.Context(), analytics.ByIntegration, x.ID, 60, true)
+	report, err := v.Reports.Live(v.Context(), reports.LiveInput{By: string(analytics.ByIntegration), Key: x.ID, Last: 60, Minutes: true})
 	if err != nil {
 		return err
 	}
 	c := chart{Unit: "ms", Span: 3600, Lines: []line{{Name: "median (p50)"}, {Name: "p95"}, {Name: "p99"}}}
-	x.hourly = &api.LiveRow{}
+	x.hourly = &reports.LiveRow{}
 	for i := range report.Rows { // at most one row
 		x.hourly = &report.Rows[i]
 		for _, m := range x.hourly.Minutes {

@@ -10,7 +10,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/keys"
 )
 
 const keysPath = "/admin/keys"
@@ -19,12 +21,12 @@ func (h *Handler) routeKeys(s *site.Router) {
 	s.Page(site.Page{Path: keysPath, Name: "Keys", Icon: "key", Group: site.OperationsGroup, Scope: access.KeysRead, Show: h.keys})
 	s.Act(keysPath+"/create", h.createKey)
 	s.Act(keysPath+"/{id}/revoke", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Key revoked. It no longer works on any node."), v.RevokeKey(v.Context(), v.PathValue("id"))
+		return site.Done("Key revoked. It no longer works on any node."), v.Keys.Revoke(v.Context(), keys.Ref{ID: v.PathValue("id")})
 	})
 }
 
 func (h *Handler) keys(v *site.Visit) (site.Screen, error) {
-	all, err := v.Keys(v.Context())
+	all, err := op.Items(v.Keys.List(v.Context(), op.Everything()))
 	if err != nil {
 		return site.Screen{}, err
 	}
@@ -78,6 +80,6 @@ func (h *Handler) createKey(v *site.Visit) (templ.Component, error) {
 	if days, err := event.ParseSpan(v.PostFormValue("lasts")); err == nil {
 		k.ExpiresAt = v.Now().Add(days).UTC().Truncate(time.Second)
 	}
-	made, text, err := v.CreateKey(v.Context(), k)
-	return newKey(made.Name, text), err
+	made, err := v.Keys.Create(v.Context(), op.BodyOf(k))
+	return newKey(made.Name, made.Text), err
 }

@@ -14,9 +14,11 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
+	"github.com/wedsync/wedsync/edge/service/mappings"
 )
 
 const (
@@ -34,8 +36,8 @@ func (h *Handler) routeMappings(s *site.Router) {
 	s.Part(mappingsPath+"/field", func(v *site.Visit) (templ.Component, error) { return fieldFields("", "", true), nil })
 	s.Act(mappingsPath+"/preview", h.compareMapping)
 	s.Act(mappingsPath+"/save", h.saveMapping)
-	s.Act("/admin/mapping/{id}/delete", site.About(pathMapping, func(v *site.Visit, m api.Mapping) (templ.Component, error) {
-		return mappingDeleted(m.Title), v.DeleteMapping(v.Context(), m.ID)
+	s.Act("/admin/mapping/{id}/delete", site.About(pathMapping, func(v *site.Visit, m mappings.Mapping) (templ.Component, error) {
+		return mappingDeleted(m.Title), v.Mappings.Delete(v.Context(), mappings.Ref{ID: m.ID})
 	}))
 }
 
@@ -45,13 +47,13 @@ type mappingList struct {
 	all      int
 	folded   int  // suppliers' own mappings that are left out
 	unfolded bool // the admin has asked to see them
-	mappings []api.Mapping
+	mappings []mappings.Mapping
 	names    map[string]string // integration names by ID
 	site.Pager
 }
 
 func (h *Handler) mappings(v *site.Visit) (site.Screen, error) {
-	all, err := v.Mappings(v.Context(), "", site.Everything)
+	all, err := op.Items(v.Mappings.List(v.Context(), op.Everything()))
 	if err != nil {
 		return site.Screen{}, err
 	}
@@ -61,7 +63,7 @@ func (h *Handler) mappings(v *site.Visit) (site.Screen, error) {
 		x.folded = x.all - len(all)
 	}
 	words := site.WordsOf(x.search)
-	found := slices.DeleteFunc(all, func(m api.Mapping) bool {
+	found := slices.DeleteFunc(all, func(m mappings.Mapping) bool {
 		texts := append([]string{m.ID, m.Title, m.Pattern}, m.Types...)
 		for _, t := range m.Targets {
 			texts = append(texts, targetName(t, x.names), t.Integration, string(t.Category))
@@ -84,7 +86,7 @@ func (x *mappingList) url(page int) string {
 // targetName returns the display name of a target's integration or category.
 func targetName(t event.Target, names map[string]string) string {
 	if t.Category != "" {
-		return api.CategoryWords(t.Category)
+		return mappings.CategoryWords(t.Category)
 	}
 	return site.NameOrID(names, t.Integration)
 }
@@ -95,38 +97,38 @@ func targetsText(targets []event.Target, names map[string]string) string {
 
 // mappingView is the view model of the mapping editor.
 type mappingView struct {
-	api.Mapping
+	mappings.Mapping
 	names map[string]string // integration names by ID
 	told  []string          // the changes just saved; nil if the mapping was not just saved
 }
 
-func pathMapping(v *site.Visit) (api.Mapping, error) {
-	return v.Mapping(v.Context(), v.PathValue("id"))
+func pathMapping(v *site.Visit) (mappings.Mapping, error) {
+	return v.Mappings.Get(v.Context(), mappings.Ref{ID: v.PathValue("id")})
 }
 
 func (h *Handler) newMapping(v *site.Visit) (site.Screen, error) {
 	if token := v.Query("form"); token != "" {
-		_, made := v.Made(v.Context(), token)
-		if _, err := v.Mapping(v.Context(), made); err == nil {
+		made := mappings.IDOfForm(v.Context(), token)
+		if _, err := v.Mappings.Get(v.Context(), mappings.Ref{ID: made}); err == nil {
 			return site.Screen{Body: site.GoTo(site.MappingURL(made, ""))}, nil // the admin went back to a form that was already submitted
 		}
 	}
-	m := api.Mapping{Targets: []event.Target{{}}}
-	if in, err := v.Integration(v.Context(), v.Query("to")); err == nil { // opened from an integration's page
+	m := mappings.Mapping{Targets: []event.Target{{}}}
+	if in, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: v.Query("to")}); err == nil { // opened from an integration's page
 		m.Targets[0].Integration, m.Pattern = in.ID, ownPattern(in.Owner)
 	}
 	return mappingScreen(v, m)
 }
 
-func mappingScreen(v *site.Visit, m api.Mapping) (site.Screen, error) {
+func mappingScreen(v *site.Visit, m mappings.Mapping) (site.Screen, error) {
 	return site.Screen{Title: cmp.Or(m.Title, "New mapping"), Body: mappingBody(v, &mappingView{Mapping: m, names: v.Titles()})}, nil
 }
 
 // editedMapping reads the editor's form. Targets and fields are rows: the nth value of each name belongs to row n.
-func editedMapping(v *site.Visit) (m api.Mapping, err error) {
+func editedMapping(v *site.Visit) (m mappings.Mapping, err error) {
 	form := v.PostForm
 	get := func(name string) string { return strings.TrimSpace(form.Get(name)) }
-	m = api.Mapping{ID: get("id"), Name: get("name"), Pattern: get("pattern"), Types: listOf(get("types")), When: get("when"), Targets: []event.Target{}}
+	m = mappings.Mapping{ID: get("id"), Name: get("name"), Pattern: get("pattern"), Types: listOf(get("types")), When: get("when"), Targets: []event.Target{}}
 	m.Shared = get("shared") != ""
 	if text := get("revision"); text != "" {
 		if m.Revision, err = strconv.ParseUint(text, 10, 64); err != nil {
@@ -161,7 +163,7 @@ func editedMapping(v *site.Visit) (m api.Mapping, err error) {
 }
 
 // needsPattern returns an error if the mapping has no channel pattern.
-func needsPattern(m api.Mapping) error {
+func needsPattern(m mappings.Mapping) error {
 	if m.Pattern == "" {
 		return site.WrongField(problem.MappingInvalid, "pattern", "enter a channel, or a pattern such as supplier:dashboard:{supplierId}")
 	}
@@ -197,7 +199,7 @@ func (h *Handler) compareMapping(v *site.Visit) (templ.Component, error) {
 	m, err := editedMapping(v)
 	var c routing.Comparison
 	if m.ID = cmp.Or(m.ID, unsaved); err == nil {
-		c, err = v.CompareMapping(v.Context(), m, previewLast)
+		c, err = v.Mappings.Preview(v.Context(), op.BodyOf(mappings.PreviewMappingInputBody{Mapping: m, Last: previewLast}))
 	}
 	if err != nil {
 		switch p := problem.Of(err); p.Code {
@@ -216,9 +218,9 @@ func (h *Handler) saveMapping(v *site.Visit) (templ.Component, error) {
 	if err = cmp.Or(err, needsPattern(m)); err != nil {
 		return nil, err
 	}
-	var was api.Mapping
+	var was mappings.Mapping
 	if m.ID != "" {
-		was, err = v.Mapping(v.Context(), m.ID)
+		was, err = v.Mappings.Get(v.Context(), mappings.Ref{ID: m.ID})
 		switch {
 		case err == nil && m.Revision == 0:
 			return nil, problem.New(problem.FieldInvalid, "mapping %s already exists; edit it, or choose another ID", m.ID)
@@ -226,11 +228,11 @@ func (h *Handler) saveMapping(v *site.Visit) (templ.Component, error) {
 			return nil, err
 		}
 	}
-	var stored api.Mapping
+	var stored mappings.Mapping
 	if m.ID == "" {
-		stored, err = v.CreateMappingOnce(v.Context(), v.PostFormValue("form"), m)
+		stored, err = v.Mappings.Create(op.WithFormToken(v.Context(), v.PostFormValue("form")), op.BodyOf(m))
 	} else {
-		stored, err = v.PutMapping(v.Context(), m)
+		stored, err = v.Mappings.Put(v.Context(), mappings.PutInput{ID: m.ID, Body: m})
 	}
 	if problem.Of(err).Code == problem.PreconditionFailed {
 		return site.AsNotice{Component: site.EditConflict(was.Revision, changesOf(&m, &was, v.Titles()))}, nil
@@ -246,7 +248,7 @@ func (h *Handler) saveMapping(v *site.Visit) (templ.Component, error) {
 }
 
 // changesOf describes the differences between two mappings, one per line.
-func changesOf(was, is *api.Mapping, names map[string]string) []string {
+func changesOf(was, is *mappings.Mapping, names map[string]string) []string {
 	told := []string{}
 	compare := func(what, was, is string) {
 		if was != is {
@@ -274,10 +276,12 @@ func changesOf(was, is *api.Mapping, names map[string]string) []string {
 
 // isSuppliers returns a function that reports whether a mapping belongs to a supplier's contact. Such a mapping is
 // listed on that supplier's page.
-func isSuppliers(v *site.Visit) func(api.Mapping) bool {
+func isSuppliers(v *site.Visit) func(mappings.Mapping) bool {
 	owned, members := map[string]bool{}, v.FleetMembers()
 	for i := range members {
 		owned[members[i].ID] = site.SupplierOf(members[i].Owner).String() != ""
 	}
-	return func(m api.Mapping) bool { return v.AllOwners() && m.Contact != "" && owned[m.Targets[0].Integration] }
+	return func(m mappings.Mapping) bool {
+		return v.AllOwners() && m.Contact != "" && owned[m.Targets[0].Integration]
+	}
 }

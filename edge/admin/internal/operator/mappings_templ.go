@@ -756,7 +756,7 @@ func mappingEditor(v *site.Visit, x *mappingView) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = typesDialog(v.KnownTypes(v.Context())).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = typesDialog(v.Channels.KnownTypes(v.Context())).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -8,8 +8,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/service/reports"
 )
 
 const objectivesPath = "/admin/slo"
@@ -47,8 +49,8 @@ type objectives struct {
 	agencies map[string]string       // agency names by ID
 	couple   site.CoupleFunc
 
-	live  *api.Live // replaces the report if ClickHouse is unavailable
-	wrong string    // why ClickHouse is unavailable
+	live  *reports.LiveReport // replaces the report if ClickHouse is unavailable
+	wrong string              // why ClickHouse is unavailable
 }
 
 // objectiveChart is one objective's results over time.
@@ -86,7 +88,7 @@ func findObjectives(v *site.Visit) (*objectives, error) {
 		limit = rowsAtOnce
 	}
 	var err error
-	o.report, err = v.FindSLO(v.Context(), o.sought(), limit, o.compare)
+	o.report, err = v.Reports.SLO(v.Context(), reports.SLOInput{SLOFilter: o.sought(), Limit: limit, Compare: o.compare})
 	switch p := problem.Of(err); {
 	case err == nil && o.report.Source == analytics.Live:
 		o.wrong, o.report.Rows = o.report.Why, nil
@@ -113,7 +115,7 @@ func findObjectives(v *site.Visit) (*objectives, error) {
 	o.draw(&series)
 	what := o.selection()
 	what.Limit = failures
-	o.bad, _, err = v.FindDeliveries(v.Context(), what.Sought)
+	o.bad, _, err = op.Paged(v.Deliveries.Find(v.Context(), what.Filter))
 	return o, err
 }
 
@@ -141,7 +143,7 @@ func (o *objectives) findLive(v *site.Visit) error {
 	if o.by != analytics.ByIntegration && (o.by != analytics.ByVendor || v.Caller().Limited()) {
 		o.by, o.key = byReach(v), ""
 	}
-	live, err := v.Live(v.Context(), o.by, o.key, 60, o.key != "" || o.by == analytics.ByOverall)
+	live, err := v.Reports.Live(v.Context(), reports.LiveInput{By: string(o.by), Key: o.key, Last: 60, Minutes: o.key != "" || o.by == analytics.ByOverall})
 	if err != nil {
 		return err
 	}
@@ -151,8 +153,8 @@ func (o *objectives) findLive(v *site.Visit) error {
 		o.drawLive(&live.Rows[0])
 	}
 	words := site.WordsOf(o.words)
-	live.Rows = slices.DeleteFunc(live.Rows, func(r api.LiveRow) bool { return r.Of(analytics.ForLatency) == 0 || !site.HasAll(r.Key, words) })
-	slices.SortStableFunc(live.Rows, func(a, b api.LiveRow) int {
+	live.Rows = slices.DeleteFunc(live.Rows, func(r reports.LiveRow) bool { return r.Of(analytics.ForLatency) == 0 || !site.HasAll(r.Key, words) })
+	slices.SortStableFunc(live.Rows, func(a, b reports.LiveRow) int {
 		return analytics.CompareStandings(new(analytics.NewStanding(a.Tally)), new(analytics.NewStanding(b.Tally)))
 	})
 	o.found = len(live.Rows)
@@ -209,10 +211,10 @@ func burning(r *analytics.SLORow) (n int) {
 // span with finer steps, so that the chart is useful on the first day.
 func (o *objectives) series(v *site.Visit) (s analytics.SLOSeries, err error) {
 	if o.dated() {
-		return v.FindSLOSeries(v.Context(), o.sought(), o.key)
+		return v.Reports.Series(v.Context(), reports.SeriesInput{SLOFilter: o.sought(), Key: o.key})
 	}
 	for span := o.span; ; {
-		if s, err = v.SLOSeries(v.Context(), o.by, o.key, span.String()); err != nil || len(s.Points) == 0 {
+		if s, err = v.Reports.Series(v.Context(), reports.SeriesInput{SLOFilter: reports.SLOFilter{By: string(o.by), Since: span.String()}, Key: o.key}); err != nil || len(s.Points) == 0 {
 			return s, err
 		}
 		age := s.Now.Sub(s.Points[0].At)
@@ -238,7 +240,7 @@ func (o *objectives) draw(series *analytics.SLOSeries) {
 	o.widen(time.Duration(series.Step), series.Now)
 }
 
-func (o *objectives) drawLive(r *api.LiveRow) {
+func (o *objectives) drawLive(r *reports.LiveRow) {
 	o.charts = newCharts(o.span)
 	minute, current := o.live.Now.Truncate(time.Minute), analytics.Tally{Waiting: r.Waiting}
 	for _, m := range r.Minutes {
@@ -287,7 +289,7 @@ func (o *objectives) add(at time.Time, t analytics.Tally) {
 
 // selection returns the filter for the failed deliveries of the current group.
 func (o *objectives) selection() selection {
-	s := selection{api.Sought{Outcome: event.Dead, Counted: true, Paging: o.paging()}}
+	s := selection{deliveries.Filter{Outcome: event.Dead, Counted: true, Paging: o.paging()}}
 	switch o.by {
 	case analytics.ByVendor:
 		s.Vendor = o.key

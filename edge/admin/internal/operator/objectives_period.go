@@ -10,7 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/reports"
 )
 
 // readPeriod reads the period from the page's URL.
@@ -29,19 +30,19 @@ func (o *objectives) readPeriod(v *site.Visit) {
 func (o *objectives) dated() bool { return o.since != "" || o.until != "" || o.month != "" }
 
 // sought returns the dimension and period to query.
-func (o *objectives) sought() api.SLOSought {
+func (o *objectives) sought() reports.SLOFilter {
 	if o.dated() {
-		return api.SLOSought{By: string(o.by), Since: o.since, Until: o.until, Month: o.month, TimeZone: o.zone}
+		return reports.SLOFilter{By: string(o.by), Since: o.since, Until: o.until, Month: o.month, TimeZone: o.zone}
 	}
-	return api.SLOSought{By: string(o.by), Since: o.span.String()}
+	return reports.SLOFilter{By: string(o.by), Since: o.span.String()}
 }
 
 // paging returns the period for the list of deliveries, which knows neither months nor time zones.
-func (o *objectives) paging() api.Paging {
+func (o *objectives) paging() op.Paging {
 	if o.month == "" && (o.zone == "" || !o.dated()) {
-		return api.Paging{Since: o.sought().Since, Until: o.until}
+		return op.Paging{Since: o.sought().Since, Until: o.until}
 	}
-	p := api.Paging{Since: o.report.Since.Format(time.RFC3339)}
+	p := op.Paging{Since: o.report.Since.Format(time.RFC3339)}
 	if o.report.Past {
 		p.Until = o.report.Now.Round(time.Second).Format(time.RFC3339)
 	}

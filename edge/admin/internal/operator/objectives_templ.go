@@ -15,7 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/reports"
 )
 
 func objectivesBody(v *site.Visit, o *objectives) templ.Component {
@@ -2468,7 +2468,7 @@ func liveTable(o *objectives) templ.Component {
 	})
 }
 
-func liveRow(o *objectives, r *api.LiveRow) templ.Component {
+func liveRow(o *objectives, r *reports.LiveRow) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

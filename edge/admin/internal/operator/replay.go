@@ -14,9 +14,10 @@ import (
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/export"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 // A bulk replay starts with a preview that the admin confirms. The browser then requests one step at a time. The
@@ -40,7 +41,7 @@ func replayEffectsOf(v *site.Visit, letters map[string]int) (all []replayEffect)
 	ids, names := slices.Sorted(maps.Keys(letters)), v.Titles()
 	var healths map[string]event.Health
 	if v.May(access.IntegrationsRead) {
-		healths, _ = v.HealthsOf(v.Context(), ids) // without them, the words are general
+		healths, _ = v.Integrations.HealthsOf(v.Context(), ids) // without them, the words are general
 	}
 	for _, id := range ids {
 		f := replayEffect{id, site.NameOrID(names, id), letters[id], "applies its usual ordering, circuit breaker and rate limits."}
@@ -99,7 +100,7 @@ func (p *replayPreview) countAll(v *site.Visit, counts map[string]int) error {
 	f.Since, f.Until = export.Pin(f.Since, v.Now()), cmp.Or(export.Pin(f.Until, v.Now()), v.Now().UTC().Format(time.RFC3339Nano))
 	p.fields = deadFields(&f)
 	for after := uint64(0); ; {
-		found, err := v.ReplayMany(v.Context(), f, after, previewPage, true)
+		found, err := v.Deliveries.ReplayMany(v.Context(), op.BodyOf(deliveries.ReplayManyInputBody{DeadFilter: f, After: after, Limit: previewPage, DryRun: true}))
 		if err != nil {
 			return err
 		}
@@ -122,7 +123,7 @@ func (p *replayPreview) countChosen(v *site.Visit, counts map[string]int) (err e
 	var g job.Group // one page limits the selection
 	for i, seq := range p.seqs {
 		g.Go(func() error {
-			l, err := v.DeadLetter(v.Context(), seq)
+			l, err := v.Deliveries.DeadLetter(v.Context(), deliveries.DeadRef{Seq: seq})
 			if err == nil {
 				integrations[i] = l.Letter.Delivery.Integration
 			}
@@ -149,9 +150,9 @@ type progress struct {
 	replayed int
 	newer    int // superseded by a newer update
 	stay     int
-	problems []api.ReplayedOne // failures in this step
-	sent     []string          // IDs of the deliveries queued in this step
-	from     uint64            // deliveries that fail again get a higher sequence number
+	problems []deliveries.ReplayedOne // failures in this step
+	sent     []string                 // IDs of the deliveries queued in this step
+	from     uint64                   // deliveries that fail again get a higher sequence number
 }
 
 // replayStep replays the next batch, or all selected dead letters, and shows the progress.
@@ -168,7 +169,7 @@ func (h *Handler) replayStep(v *site.Visit) (templ.Component, error) {
 	}
 	p.fields = deadFields(&f)
 	after, _ := strconv.ParseUint(v.PostFormValue("after"), 10, 64) // on error, start at the beginning
-	found, err := v.ReplayMany(v.Context(), f, after, replayStep, false)
+	found, err := v.Deliveries.ReplayMany(v.Context(), op.BodyOf(deliveries.ReplayManyInputBody{DeadFilter: f, After: after, Limit: replayStep}))
 	if err != nil {
 		return nil, err
 	}
@@ -185,10 +186,11 @@ func (h *Handler) replayChosen(v *site.Visit, p *progress) (templ.Component, err
 		return nil, err
 	}
 	for _, seq := range seqs {
-		one, err := v.Replay(v.Context(), seq)
+		done, err := v.Deliveries.Replay(v.Context(), deliveries.DeadRef{Seq: seq})
+		one := deliveries.ReplayedOne{Seq: seq, Delivery: done.Delivery, Superseded: done.Superseded}
 		switch failed := problem.Of(err); {
 		case failed.Code == problem.ReplayImpossible, failed.Code == problem.DeadLetterUnknown:
-			one = api.ReplayedOne{Seq: seq, Problem: failed.Detail}
+			one.Problem = failed.Detail
 		case err != nil:
 			return nil, err
 		}
@@ -200,7 +202,7 @@ func (h *Handler) replayChosen(v *site.Visit, p *progress) (templ.Component, err
 // done returns the number of dead letters processed so far.
 func (p *progress) done() int { return p.replayed + p.newer + p.stay }
 
-func (p *progress) count(one api.ReplayedOne) {
+func (p *progress) count(one deliveries.ReplayedOne) {
 	switch {
 	case one.Superseded:
 		p.newer++
@@ -209,7 +211,7 @@ func (p *progress) count(one api.ReplayedOne) {
 		p.problems = append(p.problems, one)
 	default:
 		if p.replayed++; p.replayed <= previewMost { // keeps the form within its size limit
-			p.sent = append(p.sent, api.ShortID(one.Delivery))
+			p.sent = append(p.sent, deliveries.ShortID(one.Delivery))
 		}
 	}
 }
@@ -220,12 +222,12 @@ func (h *Handler) replayEnd(v *site.Visit) (templ.Component, error) {
 	e.from, _ = strconv.ParseUint(v.PostFormValue("from"), 10, 64)
 	e.newer, _ = strconv.Atoi(v.PostFormValue("newer")) // on error, 0
 	var err error
-	e.ReplayEnd, err = v.ReplayEnd(v.Context(), api.ReplayedSought{Deliveries: e.sent, After: e.from})
+	e.ReplayEnd, err = v.Deliveries.ReplayEnd(v.Context(), deliveries.ReplayedSought{Deliveries: e.sent, After: e.from})
 	return replayEnded(&e), err
 }
 
 type replayEnd struct {
-	api.ReplayEnd
+	deliveries.ReplayEnd
 	sent  []string
 	newer int // superseded by a newer update
 	from  uint64

@@ -9,8 +9,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 func (h *Handler) routeSettings(s *site.Router) {
@@ -18,13 +19,13 @@ func (h *Handler) routeSettings(s *site.Router) {
 	s.Act(integrationPath+"/settings", site.About(pathIntegration, h.saveSettings))
 	s.Act(integrationPath+"/secrets/{name}/rotate", h.rotateSecret)
 	s.Act(integrationPath+"/secrets/retire", func(v *site.Visit) (templ.Component, error) {
-		return retired(), v.RetireSecrets(v.Context(), v.PathValue("id"))
+		return retired(), op.Err(v.Integrations.RetireSecrets(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
 	})
 }
 
 // pathIntegration returns the integration in the path, with its vendor's description.
 func pathIntegration(v *site.Visit) (*integrationView, error) {
-	in, err := v.Integration(v.Context(), v.PathValue("id"))
+	in, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: v.PathValue("id")})
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +36,7 @@ func pathIntegration(v *site.Visit) (*integrationView, error) {
 // checkSettings validates the form and shows each error next to its field.
 func (h *Handler) checkSettings(v *site.Visit, x *integrationView) (templ.Component, error) {
 	d := x.vendor
-	wrong, err := v.Check(v.Context(), api.Checked{ID: x.ID, Settings: api.SettingsOf(v.PostForm, d.Settings), Secrets: api.SecretsOf(v.PostForm, d.Secrets)})
+	wrong, err := v.Integrations.Check(v.Context(), integrations.Checked{ID: x.ID, Settings: integrations.SettingsOf(v.PostForm, d.Settings), Secrets: integrations.SecretsOf(v.PostForm, d.Secrets)})
 	return fieldErrors(d, wrong), err
 }
 
@@ -45,27 +46,27 @@ func (h *Handler) saveSettings(v *site.Visit, x *integrationView) (_ templ.Compo
 	in, d := x.Integration, x.vendor
 	in.Problems = nil
 	in.Name = strings.TrimSpace(v.PostFormValue("name"))
-	in.Settings = api.SettingsOf(v.PostForm, d.Settings)
+	in.Settings = integrations.SettingsOf(v.PostForm, d.Settings)
 	if len(d.Receives) > 0 {
 		in.Channel = strings.TrimSpace(v.PostFormValue("channel"))
 	}
 	if in.Revision, err = strconv.ParseUint(v.PostFormValue("revision"), 10, 64); err != nil {
 		return nil, problem.New(problem.FieldInvalid, "the form has no valid revision; reload the page")
 	}
-	stored, err := v.Put(v.Context(), in)
+	stored, err := v.Integrations.Put(v.Context(), integrations.PutInput{ID: in.ID, Body: in})
 	if problem.Of(err).Code == problem.PreconditionFailed {
-		theirs, err := v.Integration(v.Context(), in.ID)
+		theirs, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: in.ID})
 		return site.AsNotice{Component: site.EditConflict(theirs.Revision, settingsNow(d, &theirs, &in))}, err
 	}
 	if err != nil {
 		return nil, err
 	}
-	secrets := api.SecretsOf(v.PostForm, d.Secrets)
+	secrets := integrations.SecretsOf(v.PostForm, d.Secrets)
 	if len(secrets) > 0 {
-		if err := v.SetSecrets(v.Context(), in.ID, secrets); err != nil {
+		if err := op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: in.ID, Body: secrets})); err != nil {
 			return nil, err
 		}
-		if stored, err = v.Integration(v.Context(), in.ID); err != nil {
+		if stored, err = v.Integrations.Get(v.Context(), integrations.Ref{ID: in.ID}); err != nil {
 			return nil, err
 		}
 	}
@@ -73,8 +74,8 @@ func (h *Handler) saveSettings(v *site.Visit, x *integrationView) (_ templ.Compo
 }
 
 // settingsNow lists the stored settings that differ from the form, one per line.
-func settingsNow(d contract.Description, theirs, own *api.Integration) []string {
-	now, entered := api.SettingTexts(theirs.Settings), api.SettingTexts(own.Settings)
+func settingsNow(d contract.Description, theirs, own *integrations.Integration) []string {
+	now, entered := integrations.SettingTexts(theirs.Settings), integrations.SettingTexts(own.Settings)
 	now["name"], entered["name"], now["channel"], entered["channel"] = theirs.Name, own.Name, theirs.Channel, own.Channel
 	var told []string
 	for _, f := range append([]contract.Field{{Name: "name", Label: "Name"}, {Name: "channel", Label: "Channel for incoming webhooks"}}, d.Settings...) {
@@ -88,8 +89,8 @@ func settingsNow(d contract.Description, theirs, own *api.Integration) []string 
 // rotateSecret generates a new secret and shows it. A repeated request shows the same one.
 func (h *Handler) rotateSecret(v *site.Visit) (templ.Component, error) {
 	name := v.PathValue("name")
-	made, err := v.RotateSecretOnce(v.Context(), v.PostFormValue("rotation"), v.PathValue("id"), name)
-	return newSecret(name, made.Reveal()), err
+	made, err := v.Integrations.RotateSecret(op.WithFormToken(v.Context(), v.PostFormValue("rotation")), integrations.RotateInput{ID: v.PathValue("id"), Name: name})
+	return newSecret(name, made.Secret), err
 }
 
 // reasonsBy returns the first validation error of each field.

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/reports"
 )
 
 // lastMinutes is the window of the overview's statistics: the current minute and the four before it.
@@ -40,7 +41,7 @@ func byReach(v *site.Visit) analytics.Dimension {
 }
 
 func findPace(v *site.Visit) (pace, error) {
-	report, err := v.Live(v.Context(), byReach(v), "", lastMinutes, false)
+	report, err := v.Reports.Live(v.Context(), reports.LiveInput{By: string(byReach(v)), Key: "", Last: lastMinutes, Minutes: false})
 	if err != nil {
 		return pace{}, err
 	}

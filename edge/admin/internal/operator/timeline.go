@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/service/channels"
 )
 
 // The timeline covers at most timelineSpan and timelineEvents state changes.
@@ -25,12 +26,12 @@ type period struct {
 
 // periodsOf reads an integration's state changes from its health channel, oldest first. The last period is ongoing.
 func periodsOf(v *site.Visit, channel string, now event.Health, until time.Time) ([]period, error) {
-	events, err := v.History(v.Context(), channel, timelineEvents)
+	history, err := v.Channels.History(v.Context(), channels.HistoryInput{Name: channel, Limit: timelineEvents})
 	if err != nil {
 		return nil, err
 	}
 	var all []period
-	for _, e := range events {
+	for _, e := range history.Events {
 		var told struct{ Payload event.Health }
 		if json.Unmarshal(e.Event, &told) != nil || told.Payload.Since.IsZero() {
 			continue

@@ -9,7 +9,7 @@ package operator
 import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
-import "github.com/wedsync/wedsync/edge/api"
+import "github.com/wedsync/wedsync/edge/service/channels"
 
 // typesInput is a field for comma-separated event types, with a button that opens typesDialog.
 func typesInput(id, name, value, hint string) templ.Component {
@@ -119,7 +119,7 @@ func typesInput(id, name, value, hint string) templ.Component {
 
 // typesDialog lists the event types, recently seen ones first. The script copies the selection into the input
 // whose button opened the dialog.
-func typesDialog(types []api.KnownType) templ.Component {
+func typesDialog(types []channels.KnownType) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -204,7 +204,7 @@ func typesDialog(types []api.KnownType) templ.Component {
 }
 
 // typeField is a filter for one event type.
-func typeField(value string, types []api.KnownType) templ.Component {
+func typeField(value string, types []channels.KnownType) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

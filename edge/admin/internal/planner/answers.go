@@ -15,8 +15,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // routeAnswers adds the planner's actions. Their forms are dialogs outside the live parts, so an update cannot disturb
@@ -24,12 +24,12 @@ import (
 func (h *Handler) routeAnswers(s *site.Router) {
 	const row = site.WeddingPath + "{id}/people/{row}"
 	s.Part(row+"/confirm", site.About(pathWedding, func(v *site.Visit, x *weddingView) (templ.Component, error) {
-		return phoneDialog(v, x, x.person(x.row), api.PhoneAnswer{}, false), nil
+		return phoneDialog(v, x, x.person(x.row), participants.PhoneAnswer{}, false), nil
 	}))
 	s.Act(row+"/confirm", h.confirmByPhone)
 	s.Act(row+"/ask", h.askAgain)
 	s.Act(row+"/told", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Noted: you have told them."), plainProblem(v.NoteTold(v.Context(), v.PathValue("id"), v.PathValue("row")))
+		return site.Done("Noted: you have told them."), plainProblem(v.Participants.NoteTold(v.Context(), participants.RowRef{ID: v.PathValue("id"), Row: v.PathValue("row")}))
 	})
 	s.Act(row+"/read", h.readRemarks)
 	s.Act(row+"/read-everywhere", h.readEverywhere)
@@ -87,8 +87,8 @@ func (h *Handler) confirmByPhone(v *site.Visit) (templ.Component, error) {
 	if utf8.RuneCountInString(comment) > answers.MaxCommentChars {
 		return nil, site.WrongField(problem.FieldInvalid, "comment", "shorten the note to "+site.Count(answers.MaxCommentChars)+" characters")
 	}
-	answer := api.PhoneAnswer{Comment: comment, Declined: v.PostFormValue("answer") == "declined", Version: &version}
-	row, err := v.ConfirmByPhone(v.Context(), v.PathValue("id"), v.PathValue("row"), answer)
+	answer := participants.PhoneAnswer{Comment: comment, Declined: v.PostFormValue("answer") == "declined", Version: &version}
+	row, err := v.Participants.Confirm(v.Context(), participants.ConfirmInput{ID: v.PathValue("id"), Row: v.PathValue("row"), Body: &answer})
 	switch {
 	case err != nil && problem.Of(err).Code == problem.PreconditionFailed:
 		x, err := pathWedding(v)
@@ -103,7 +103,7 @@ func (h *Handler) confirmByPhone(v *site.Visit) (templ.Component, error) {
 }
 
 func (h *Handler) askAgain(v *site.Visit) (templ.Component, error) {
-	row, err := v.AskAgain(v.Context(), v.PathValue("id"), v.PathValue("row"))
+	row, err := v.Participants.Ask(v.Context(), participants.RowRef{ID: v.PathValue("id"), Row: v.PathValue("row")})
 	if err != nil {
 		if _, notPerson := pathWedding(v); notPerson != nil && problem.Of(err).Code == problem.ParticipantUnreachable {
 			return nil, problem.New(problem.ParticipantUnreachable, "this system cannot receive the details. Pass them on yourself, and tell your administrator.")
@@ -131,7 +131,7 @@ func (h *Handler) addressForm(v *site.Visit, x *weddingView) (templ.Component, e
 			others = append(others, choice)
 		}
 	}
-	for _, kind := range v.AddressKinds() {
+	for _, kind := range v.Directory.AddressKinds(v.Context()) {
 		if !slices.ContainsFunc(x.row.Methods, func(m tracking.Method) bool { return m.Kind == kind }) {
 			others = append(others, addressChoice{kind, "Add: " + methodWords(kind)})
 		}
@@ -140,9 +140,9 @@ func (h *Handler) addressForm(v *site.Visit, x *weddingView) (templ.Component, e
 }
 
 func (h *Handler) correctAddress(v *site.Visit) (templ.Component, error) {
-	wanted := api.NewAddress{Address: strings.TrimSpace(v.PostFormValue("address"))}
+	wanted := participants.NewAddress{Address: strings.TrimSpace(v.PostFormValue("address"))}
 	wanted.Kind, wanted.Previous, _ = strings.Cut(v.PostFormValue("method"), " ")
-	row, err := v.CorrectAddress(v.Context(), v.PathValue("id"), v.PathValue("row"), wanted)
+	row, err := v.Participants.PutAddress(v.Context(), participants.AddressInput{ID: v.PathValue("id"), Row: v.PathValue("row"), Body: wanted})
 	if err == nil {
 		return site.AsNotice{Component: site.Done("Address saved. Asking " + site.PersonName(row.Name, row.ID, row.Kind) + " again.")}, nil
 	}

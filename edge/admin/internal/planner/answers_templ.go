@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // promptSlot receives the dialogs. The script opens whichever arrives.
@@ -44,7 +44,7 @@ func promptSlot() templ.Component {
 	})
 }
 
-func phoneDialog(v *site.Visit, x *weddingView, p person, draft api.PhoneAnswer, changed bool) templ.Component {
+func phoneDialog(v *site.Visit, x *weddingView, p person, draft participants.PhoneAnswer, changed bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // confirmInput names the checkboxes for who must confirm a change, and the API's field for them.
@@ -44,17 +44,17 @@ func chosenToConfirm(v *site.Visit, x *weddingView) []string {
 }
 
 // whoConfirms returns the planner's choice, or else the one that the page proposes.
-func whoConfirms(v *site.Visit, x *weddingView, changes api.WeddingChanges) ([]string, error) {
+func whoConfirms(v *site.Visit, x *weddingView, changes weddings.Changes) ([]string, error) {
 	if chosen := chosenToConfirm(v, x); chosen != nil {
 		return chosen, nil
 	}
-	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: evenIfPast(changes), DryRun: true})
+	after, err := v.Weddings.Patch(v.Context(), weddings.PatchInput{ID: x.ID, Body: evenIfPast(changes), DryRun: true})
 	return after.Suggested, err
 }
 
 // confirmedBy returns changes that only the given rows must confirm. If rows is nil, they ask as usual.
-func confirmedBy(changes api.WeddingChanges, rows []string) api.WeddingChanges {
-	named := api.WeddingChanges{}
+func confirmedBy(changes weddings.Changes, rows []string) weddings.Changes {
+	named := weddings.Changes{}
 	maps.Copy(named, changes)
 	if rows != nil {
 		named[confirmInput], _ = json.Marshal(rows) // text cannot fail
@@ -63,7 +63,7 @@ func confirmedBy(changes api.WeddingChanges, rows []string) api.WeddingChanges {
 }
 
 // addRows adds the suppliers by call time, and then the others whom the change concerns. chosen is the result of whoConfirms.
-func (c *change) addRows(after *api.PatchedWedding, chosen []string) {
+func (c *change) addRows(after *weddings.PatchedWedding, chosen []string) {
 	c.choosable = chosen != nil
 	for _, r := range c.x.rows {
 		optional := c.choosable && slices.Contains(after.Optional, r.ID)
@@ -77,7 +77,7 @@ func (c *change) addRows(after *api.PatchedWedding, chosen []string) {
 		case at >= 0 && r.Kind == tracking.KindParticipant:
 			row.ReviewRow = after.Review[at]
 		case row.asked:
-			row.Told = slices.ContainsFunc(after.Messages, func(m api.PreviewedMessage) bool { return methodOf(&r, &m) != nil })
+			row.Told = slices.ContainsFunc(after.Messages, func(m weddings.PreviewedMessage) bool { return methodOf(&r, &m) != nil })
 		default:
 			continue
 		}
@@ -89,7 +89,7 @@ func (c *change) addRows(after *api.PatchedWedding, chosen []string) {
 }
 
 // methodOf returns the row's contact method that a message goes to, or nil.
-func methodOf(r *messaging.Row, m *api.PreviewedMessage) *tracking.Method {
+func methodOf(r *messaging.Row, m *weddings.PreviewedMessage) *tracking.Method {
 	for i, own := range r.Methods {
 		if own.Integration == m.Integration && own.To == m.Recipient {
 			return &r.Methods[i]

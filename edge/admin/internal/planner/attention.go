@@ -6,7 +6,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // The home page lists what would otherwise wait unseen, whatever its date. Each list has a range of its own for the rest.
@@ -22,7 +23,7 @@ const (
 
 // shortList is the first weddings of a range.
 type shortList struct {
-	weddings []api.Wedding
+	weddings []weddings.FoundWedding
 	more     bool
 }
 
@@ -33,17 +34,17 @@ func (x *weddingList) findWaiting(v *site.Visit, week []*readiness.Readiness) (e
 			x.attention.Items[i] = week[at]
 		}
 	}
-	if x.undated, err = shortListOf(v, api.WeddingsSought{Undated: true}); err != nil {
+	if x.undated, err = shortListOf(v, weddings.Filter{Undated: true}); err != nil {
 		return err
 	}
-	x.undated.weddings = slices.DeleteFunc(x.undated.weddings, func(w api.Wedding) bool { return w.Status == facts.Cancelled })
-	x.drafts, err = shortListOf(v, api.WeddingsSought{Drafted: true})
+	x.undated.weddings = slices.DeleteFunc(x.undated.weddings, func(w weddings.FoundWedding) bool { return w.Status == facts.Cancelled })
+	x.drafts, err = shortListOf(v, weddings.Filter{Drafted: true})
 	return err
 }
 
-func shortListOf(v *site.Visit, sought api.WeddingsSought) (shortList, error) {
+func shortListOf(v *site.Visit, sought weddings.Filter) (shortList, error) {
 	sought.Limit = waitingShown
-	found, next, err := v.FindWeddings(v.Context(), sought)
+	found, next, err := op.Paged(v.Weddings.Find(v.Context(), sought))
 	return shortList{found, next != ""}, err
 }
 

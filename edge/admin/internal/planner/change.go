@@ -15,8 +15,10 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // routeChanges adds the actions that change a wedding. Every change is first shown with its messages, and then saved.
@@ -64,7 +66,7 @@ func (*Handler) previewChange(v *site.Visit, x *weddingView) (templ.Component, e
 }
 
 // postedChanges returns the changes in an open dialog, in a button, or in a form with details.
-func postedChanges(v *site.Visit, x *weddingView) (changes api.WeddingChanges, err error) {
+func postedChanges(v *site.Visit, x *weddingView) (changes weddings.Changes, err error) {
 	if v.PostForm.Has("changes") {
 		if err := json.Unmarshal([]byte(v.PostFormValue("changes")), &changes); err != nil {
 			return nil, site.FormProblem(err)
@@ -73,7 +75,7 @@ func postedChanges(v *site.Visit, x *weddingView) (changes api.WeddingChanges, e
 	}
 	for _, name := range []string{draftInput, undoInput} {
 		if n, err := strconv.ParseUint(v.PostFormValue(name), 10, 64); err == nil {
-			return api.WeddingChanges{name: strconv.AppendUint(nil, n, 10)}, nil
+			return weddings.Changes{name: strconv.AppendUint(nil, n, 10)}, nil
 		}
 	}
 	x.followVenue(v.PostForm, x.inputs())
@@ -87,7 +89,7 @@ func zoneChange(zone string) string {
 }
 
 // withChoices returns changes with what the planner has entered in the dialog.
-func withChoices(v *site.Visit, changes api.WeddingChanges, confirming []string) api.WeddingChanges {
+func withChoices(v *site.Visit, changes weddings.Changes, confirming []string) weddings.Changes {
 	changes = confirmedBy(changes, confirming)
 	if note := postedNote(v); note != "" {
 		changes[noteInput], _ = json.Marshal(note) // text cannot fail
@@ -96,7 +98,7 @@ func withChoices(v *site.Visit, changes api.WeddingChanges, confirming []string)
 }
 
 // evenIfPast returns changes that may move an upcoming wedding into the past. The dialog asks the planner before it saves those.
-func evenIfPast(changes api.WeddingChanges) api.WeddingChanges {
+func evenIfPast(changes weddings.Changes) weddings.Changes {
 	confirmed := maps.Clone(changes)
 	confirmed[pastInput] = json.RawMessage("true")
 	return confirmed
@@ -107,11 +109,11 @@ func postedNote(v *site.Visit) string {
 }
 
 // atCurrentDraft makes changes that send a draft name its current revision. It reports whether they had another.
-func atCurrentDraft(v *site.Visit, x *weddingView, changes api.WeddingChanges) (outdated bool, err error) {
+func atCurrentDraft(v *site.Visit, x *weddingView, changes weddings.Changes) (outdated bool, err error) {
 	if changes[draftInput] == nil {
 		return false, nil
 	}
-	d, err := v.Draft(v.Context(), x.ID)
+	d, err := v.RunSheets.Draft(v.Context(), op.Wedding{ID: x.ID})
 	if err != nil {
 		return false, plainProblem(err)
 	}
@@ -127,7 +129,7 @@ func atCurrentDraft(v *site.Visit, x *weddingView, changes api.WeddingChanges) (
 const unchangedWords = "The wedding already has these details, so there is nothing to save."
 
 // changePreview returns the dialog for some changes to the wedding as it is now.
-func changePreview(v *site.Visit, x *weddingView, changes api.WeddingChanges) (templ.Component, error) {
+func changePreview(v *site.Visit, x *weddingView, changes weddings.Changes) (templ.Component, error) {
 	if len(changes) == 0 {
 		return site.AsNotice{Component: site.Warning(unchangedWords)}, nil
 	}
@@ -139,7 +141,7 @@ func changePreview(v *site.Visit, x *weddingView, changes api.WeddingChanges) (t
 	if err != nil {
 		return nil, err
 	}
-	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: evenIfPast(withChoices(v, changes, chosen)), DryRun: true, Together: true})
+	after, err := v.Weddings.Patch(v.Context(), weddings.PatchInput{ID: x.ID, Body: evenIfPast(withChoices(v, changes, chosen)), DryRun: true, Together: true, Messages: true})
 	if err != nil {
 		return nil, err
 	}
@@ -151,8 +153,8 @@ func changePreview(v *site.Visit, x *weddingView, changes api.WeddingChanges) (t
 		return site.AsNotice{Component: site.Warning(unchangedWords)}, nil
 	}
 	if since, err := strconv.ParseUint(v.PostFormValue("version"), 10, 64); err == nil && since != x.Version {
-		history, _ := v.WeddingHistory(v.Context(), x.ID) // the lines have the current values in any case
-		for _, h := range slices.DeleteFunc(history, func(h api.ChangedFact) bool { return h.Version <= since }) {
+		history, _ := op.Items(v.Participants.History(v.Context(), op.Wedding{ID: x.ID})) // the lines have the current values in any case
+		for _, h := range slices.DeleteFunc(history, func(h participants.ChangedFact) bool { return h.Version <= since }) {
 			c.meanwhile = append(c.meanwhile, x.change(&h))
 		}
 	}
@@ -257,7 +259,7 @@ func (l formLine) since(old formLine) deliveredValue {
 }
 
 // addRecipients adds who is told what, and what the planner should know first.
-func (c *change) addRecipients(after *api.PatchedWedding) {
+func (c *change) addRecipients(after *weddings.PatchedWedding) {
 	systems := map[string]bool{}
 	for _, n := range after.Notified {
 		systems[n.Integration] = true
@@ -289,7 +291,7 @@ func (c *change) addRecipients(after *api.PatchedWedding) {
 }
 
 func (*Handler) saveChange(v *site.Visit, x *weddingView) (templ.Component, error) {
-	var changes api.WeddingChanges
+	var changes weddings.Changes
 	version, err := strconv.ParseUint(v.PostFormValue("version"), 10, 64)
 	if err = cmp.Or(err, json.Unmarshal([]byte(v.PostFormValue("changes")), &changes)); err != nil {
 		return nil, site.FormProblem(err)
@@ -298,7 +300,7 @@ func (*Handler) saveChange(v *site.Visit, x *weddingView) (templ.Component, erro
 	if v.PostForm.Has(pastInput) {
 		sent = evenIfPast(sent)
 	}
-	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: sent, Version: &version, Together: true})
+	_, err = v.Weddings.Patch(v.Context(), weddings.PatchInput{ID: x.ID, Body: sent, IfMatch: op.ETag(version), Together: true})
 	if err != nil && problem.Of(err).Code == problem.PreconditionFailed {
 		return changePreview(v, x, changes)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/op"
 )
 
 // concern is a line under a wedding: everything that needs attention about one person, system or fact.
@@ -121,7 +122,7 @@ func rowsBehind(v *site.Visit, r *readiness.Readiness) map[string]*messaging.Row
 	}) {
 		return nil
 	}
-	rows, _ := v.Recipients(v.Context(), r.ID) // without them, the list has the findings' words
+	rows, _ := v.Participants.Recipients(v.Context(), op.Wedding{ID: r.ID}) // without them, the list has the findings' words
 	all := map[string]*messaging.Row{}
 	for i := range rows.Items {
 		all[rows.Items[i].ID] = &rows.Items[i]

@@ -11,17 +11,19 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // routeConflicts adds the buttons of a wedding's conflicts and problems.
 func (h *Handler) routeConflicts(s *site.Router) {
 	s.Act(site.WeddingPath+"{id}/undo", func(v *site.Visit) (templ.Component, error) {
-		err := v.UndoConflict(v.Context(), v.PathValue("id"), v.PostFormValue("fact"), v.PostFormValue("value"))
+		err := op.Err(v.Weddings.UndoConflict(v.Context(), weddings.SettleInput{ID: v.PathValue("id"), Fact: v.PostFormValue("fact"), Value: v.PostFormValue("value")}))
 		return settled("Change undone. Everyone is being told.", err)
 	})
 	s.Act(site.WeddingPath+"{id}/accept", func(v *site.Visit) (templ.Component, error) {
-		err := v.AcceptProposal(v.Context(), v.PathValue("id"), v.PostFormValue("fact"), v.PostFormValue("value"))
+		err := op.Err(v.Weddings.AcceptProposal(v.Context(), weddings.SettleInput{ID: v.PathValue("id"), Fact: v.PostFormValue("fact"), Value: v.PostFormValue("value")}))
 		return settled("Proposal accepted. Everyone is being told.", err)
 	})
 	s.Act(site.WeddingPath+"{id}/dismiss", h.dismissConflict)
@@ -29,10 +31,10 @@ func (h *Handler) routeConflicts(s *site.Router) {
 
 // dismissConflict dismisses a problem, a conflict, or all parts of a proposal.
 func (h *Handler) dismissConflict(v *site.Visit) (templ.Component, error) {
-	err := v.DismissConflict(v.Context(), v.PathValue("id"), v.PostFormValue("fact"))
+	err := v.Weddings.DismissConflict(v.Context(), weddings.ConflictInput{ID: v.PathValue("id"), Fact: v.PostFormValue("fact")})
 	for _, fact := range v.PostForm["also"] {
 		if err == nil {
-			err = v.DismissConflict(v.Context(), v.PathValue("id"), fact)
+			err = v.Weddings.DismissConflict(v.Context(), weddings.ConflictInput{ID: v.PathValue("id"), Fact: fact})
 		}
 	}
 	return settled(cmp.Or(map[string]string{

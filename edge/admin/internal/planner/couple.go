@@ -8,7 +8,9 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // addressInput begins the name of an input for one of the couple's addresses. Its number follows.
@@ -18,7 +20,8 @@ const addressInput = "address"
 const coupleInputs = 4
 
 func (*Handler) coupleForm(v *site.Visit, x *weddingView) (templ.Component, error) {
-	addresses, err := v.CoupleAddresses(v.Context(), x.ID)
+	couple, err := v.Participants.Couple(v.Context(), op.Wedding{ID: x.ID})
+	addresses := couple.Addresses
 	return coupleDialog(x, append(addresses, make([]string, max(coupleInputs-len(addresses), 1))...)), plainProblem(err)
 }
 
@@ -30,7 +33,7 @@ func (*Handler) saveCouple(v *site.Visit, x *weddingView) (templ.Component, erro
 			addresses, inputs = append(addresses, text), append(inputs, name)
 		}
 	}
-	err := v.SetCoupleAddresses(v.Context(), x.ID, addresses)
+	err := op.Err(v.Participants.PutCouple(v.Context(), op.ForWedding(x.ID, participants.CoupleAddresses{Addresses: addresses})))
 	if err == nil {
 		return site.AsNotice{Component: site.Done("The couple’s addresses are saved.")}, nil
 	}

@@ -15,8 +15,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/runsheets"
 )
 
 // routeDraft adds the editor. Its script, in static/editor, exchanges JSON with the routes under draft.
@@ -27,7 +28,7 @@ func (h *Handler) routeDraft(s *site.Router) {
 	s.Endpoint("POST "+draft, asJSON(site.About(pathWedding, saveDraft)))
 	s.Endpoint("POST "+draft+"/items", asJSON(site.About(pathWedding, addItems)))
 	s.Act(draft+"/discard", site.ForPlanners(func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(site.WeddingURL(v.PathValue("id"))), plainProblem(v.DiscardDraft(v.Context(), v.PathValue("id")))
+		return site.GoTo(site.WeddingURL(v.PathValue("id"))), plainProblem(v.RunSheets.DeleteDraft(v.Context(), op.Wedding{ID: v.PathValue("id")}))
 	}))
 }
 
@@ -83,11 +84,11 @@ func (*Handler) editWedding(v *site.Visit, x *weddingView) (site.Screen, error) 
 }
 
 func currentDraft(v *site.Visit, x *weddingView) (*draftState, error) {
-	d, err := v.Draft(v.Context(), x.ID)
+	d, err := v.RunSheets.Draft(v.Context(), op.Wedding{ID: x.ID})
 	if err != nil {
 		return nil, plainProblem(err)
 	}
-	return draftStateOf(v, x, d)
+	return draftStateOf(v, x, &d)
 }
 
 func draftStateOf(v *site.Visit, x *weddingView, d *editing.DraftView) (*draftState, error) {
@@ -140,7 +141,7 @@ func saveDraft(v *site.Visit, x *weddingView) (*draftState, error) {
 	if err := json.NewDecoder(v.Body).Decode(&sent); err != nil {
 		return nil, site.FormProblem(err)
 	}
-	old, err := v.Draft(v.Context(), x.ID)
+	old, err := v.RunSheets.Draft(v.Context(), op.Wedding{ID: x.ID})
 	if err != nil {
 		return nil, plainProblem(err)
 	}
@@ -153,14 +154,14 @@ func saveDraft(v *site.Visit, x *weddingView) (*draftState, error) {
 		sent.Items[at].Time = ""
 	}
 	emptied := x.followVenue(form, x.inputsWith(old.Facts))
-	var d *editing.DraftView
+	var d editing.DraftView
 	if sent.Facts, err = readChanges(v, x, form); err == nil {
-		d, err = v.SaveDraft(v.Context(), x.ID, sent.DraftEdit)
+		d, err = v.RunSheets.PutDraft(v.Context(), op.ForWedding(x.ID, sent.DraftEdit))
 	}
 	wrong := wrongInputs(err, form)
 	if wrong != nil {
 		sent.Facts = old.Facts
-		d, err = v.SaveDraft(v.Context(), x.ID, sent.DraftEdit)
+		d, err = v.RunSheets.PutDraft(v.Context(), op.ForWedding(x.ID, sent.DraftEdit))
 	}
 	if err != nil && problem.Of(err).Code == problem.PreconditionFailed {
 		return staleDraft(v)
@@ -168,7 +169,7 @@ func saveDraft(v *site.Visit, x *weddingView) (*draftState, error) {
 	if err != nil {
 		return nil, plainProblem(err)
 	}
-	state, err := draftStateOf(v, x, d)
+	state, err := draftStateOf(v, x, &d)
 	state.Wrong = wrong
 	if wrong == nil {
 		state.Emptied = emptied
@@ -202,12 +203,12 @@ func staleDraft(v *site.Visit) (*draftState, error) {
 }
 
 func addItems(v *site.Visit, x *weddingView) (*draftState, error) {
-	var source api.ItemSource
+	var source runsheets.ItemSource
 	if err := json.NewDecoder(v.Body).Decode(&source); err != nil {
 		return nil, site.FormProblem(err)
 	}
 	source.Mark = true
-	filled, err := v.AddDraftItems(v.Context(), x.ID, source)
+	filled, err := v.RunSheets.AddDraftItems(v.Context(), op.ForWedding(x.ID, source))
 	if err != nil {
 		return nil, plainProblem(err)
 	}

@@ -12,8 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // The forms for a wedding's details have inputs with the names that the API's errors use.
@@ -109,13 +110,13 @@ type edit struct {
 	x       *weddingView
 	inputs  url.Values      // the wedding's current values, and the edited ones in their place
 	edited  map[string]bool // by input
-	changes api.WeddingChanges
+	changes weddings.Changes
 	wrong   []problem.Field
 }
 
 // readChanges returns how a form differs from the wedding. Inputs that it lacks keep their values.
-func readChanges(v *site.Visit, x *weddingView, form url.Values) (api.WeddingChanges, error) {
-	e := &edit{x: x, inputs: x.inputs(), edited: map[string]bool{}, changes: api.WeddingChanges{}}
+func readChanges(v *site.Visit, x *weddingView, form url.Values) (weddings.Changes, error) {
+	e := &edit{x: x, inputs: x.inputs(), edited: map[string]bool{}, changes: weddings.Changes{}}
 	for name := range e.inputs {
 		if form.Has(name) && strings.TrimSpace(form.Get(name)) != e.text(name) {
 			e.inputs[name], e.edited[name] = form[name], true
@@ -125,7 +126,7 @@ func readChanges(v *site.Visit, x *weddingView, form url.Values) (api.WeddingCha
 		e.inputs.Set(clockInput, timeOfDay(x.PostponedFrom))
 	}
 	if e.text(clockInput) != "" && e.zone() == nil && e.text(facts.TimeZone) == "" {
-		setup, _ := v.Setup(v.Context()) // without it, the planner is asked for the zone
+		setup, _ := v.Settings.Get(v.Context(), op.None{}) // without it, the planner is asked for the zone
 		e.inputs.Set(facts.TimeZone, setup.TimeZone)
 		e.edited[facts.TimeZone] = setup.TimeZone != ""
 	}

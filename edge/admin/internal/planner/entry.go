@@ -9,8 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // duplicatesShown limits the possible duplicates that the dialog for deleting a wedding lists.
@@ -19,21 +20,21 @@ const duplicatesShown = 3
 // routeEntries adds the actions that add, merge, postpone and delete a whole wedding.
 func (h *Handler) routeEntries(s *site.Router) {
 	s.Part(site.WeddingsPath+"/new", func(v *site.Visit) (templ.Component, error) {
-		setup, err := v.Setup(v.Context())
+		setup, err := v.Settings.Get(v.Context(), op.None{})
 		return newWeddingDialog("w1"+strings.ToLower(site.NewForm()[:10]), setup.TimeZone), err
 	})
 	s.Act(site.WeddingsPath+"/new/{id}", site.ForPlanners(h.addWedding))
 	s.Part(site.WeddingPath+"{id}/choose/{purpose}", site.About(pathWedding, h.chooseWedding))
 	s.Act(site.WeddingPath+"{id}/merge", func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(site.WeddingURL(v.PathValue("id"))), v.MergeWedding(v.Context(), v.PathValue("id"), v.PostFormValue("other"))
+		return site.GoTo(site.WeddingURL(v.PathValue("id"))), v.Weddings.Merge(v.Context(), weddings.MergeInput{ID: v.PathValue("id"), Body: weddings.MergeInputBody{Duplicate: v.PostFormValue("other")}})
 	})
 	s.Part(site.WeddingPath+"{id}/postpone", site.About(pathWedding, func(_ *site.Visit, x *weddingView) (templ.Component, error) { return postponeDialog(x), nil }))
 	s.Part(site.WeddingPath+"{id}/delete", site.About(pathWedding, func(v *site.Visit, x *weddingView) (templ.Component, error) {
-		duplicates, err := v.Twins(v.Context(), x.ID)
+		duplicates, err := op.Items(v.Weddings.Twins(v.Context(), op.Wedding{ID: x.ID}))
 		return deleteDialog(v, x, duplicates[:min(len(duplicates), duplicatesShown)]), err
 	}))
 	s.Act(site.WeddingPath+"{id}/delete", func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(site.WeddingsPath), plainProblem(v.DeleteWedding(v.Context(), v.PathValue("id")))
+		return site.GoTo(site.WeddingsPath), plainProblem(v.Weddings.Delete(v.Context(), weddings.DeleteInput{ID: v.PathValue("id")}))
 	})
 }
 
@@ -43,28 +44,28 @@ func (*Handler) addWedding(v *site.Visit) (templ.Component, error) {
 		return nil, err
 	}
 	if day := v.PostFormValue(facts.Start); day != "" {
-		same, _, _ := v.FindWeddings(v.Context(), api.WeddingsSought{Name: v.PostFormValue(facts.Couple), From: day, To: day}) // the API checks the date below
+		same, _, _ := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Name: v.PostFormValue(facts.Couple), From: day, To: day})) // the API checks the date below
 		if len(same) > 0 && same[0].ID != v.PathValue("id") {
 			return nil, site.WrongField(problem.FieldInvalid, facts.Couple, same[0].Couple+" already have a wedding on that day; open it from the list, or add their surnames")
 		}
 	}
-	w, err := v.PatchWedding(v.Context(), v.PathValue("id"), api.WeddingPatch{Changes: changes, Together: true})
+	w, err := v.Weddings.Patch(v.Context(), weddings.PatchInput{ID: v.PathValue("id"), Body: changes, Together: true})
 	return site.GoTo(site.WeddingURL(w.ID)), err
 }
 
 // chooseWedding returns the dialog that finds another wedding, or only its list while the planner types.
 func (*Handler) chooseWedding(v *site.Visit, x *weddingView) (templ.Component, error) {
-	merge, sought := v.PathValue("purpose") == "merge", api.WeddingsSought{Name: v.Trimmed("q"), Limit: 8}
+	merge, sought := v.PathValue("purpose") == "merge", weddings.Filter{Name: v.Trimmed("q"), Limit: 8}
 	if day := x.inputs().Get(facts.Start); sought.Name == "" && merge {
 		sought.From, sought.To = day, day
-		if duplicates, _ := v.Twins(v.Context(), x.ID); len(duplicates) > 0 && !strings.HasPrefix(duplicates[0].Start, day) { // after an error, the planner searches
-			sought = api.WeddingsSought{Name: duplicates[0].Couple, Limit: sought.Limit}
+		if duplicates, _ := op.Items(v.Weddings.Twins(v.Context(), op.Wedding{ID: x.ID})); len(duplicates) > 0 && !strings.HasPrefix(duplicates[0].Start, day) { // after an error, the planner searches
+			sought = weddings.Filter{Name: duplicates[0].Couple, Limit: sought.Limit}
 		}
 	} else if sought.Name == "" {
 		sought.From = dateOf(v, -30)
 	}
-	found, _, err := v.FindWeddings(v.Context(), sought)
-	if found = slices.DeleteFunc(found, func(w api.Wedding) bool { return w.ID == x.ID }); v.URL.Query().Has("q") {
+	found, _, err := op.Paged(v.Weddings.Find(v.Context(), sought))
+	if found = slices.DeleteFunc(found, func(w weddings.FoundWedding) bool { return w.ID == x.ID }); v.URL.Query().Has("q") {
 		return weddingChoices(found), err
 	}
 	return chooseDialog(x, merge, found), err

@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // changesShown is the number of changes in a revision that the history shows unfolded.
 const changesShown = 3
 
 // changedBy says who made a change.
-func (x *weddingView) changedBy(c *api.ChangedFact) string {
+func (x *weddingView) changedBy(c *participants.ChangedFact) string {
 	if c.PersonID != "" {
 		return cmp.Or(c.Person, "a former colleague")
 	}
@@ -44,7 +44,7 @@ func (x *weddingView) source(source string) string {
 }
 
 // change describes an entry of the history, such as "Ceremony 15:00 → 16:00".
-func (x *weddingView) change(c *api.ChangedFact) string {
+func (x *weddingView) change(c *participants.ChangedFact) string {
 	label, before, after := x.label(c.Fact), x.value(c.Fact, c.Previous, c.Value), x.value(c.Fact, c.Value, c.Previous)
 	switch {
 	case c.Fact == facts.Schedule:
@@ -64,19 +64,19 @@ func (x *weddingView) change(c *api.ChangedFact) string {
 }
 
 // revisions groups the history by the event that caused the changes. The most important fact comes first.
-func (x *weddingView) revisions() (all [][]api.ChangedFact) {
+func (x *weddingView) revisions() (all [][]participants.ChangedFact) {
 	for _, c := range x.history {
 		last := len(all) - 1
 		sameSource := last >= 0 && all[last][0].Source == c.Source
 		if sameSource && (all[last][0].Version == c.Version || all[last][0].At.Equal(c.At)) {
 			all[last] = append(all[last], c)
 		} else {
-			all = append(all, []api.ChangedFact{c})
+			all = append(all, []participants.ChangedFact{c})
 		}
 	}
 	lastToFirst := []string{facts.GuestCount, facts.Place, facts.End, facts.Date, facts.Start, facts.Status, facts.Couple}
 	for _, changes := range all {
-		slices.SortStableFunc(changes, func(a, b api.ChangedFact) int {
+		slices.SortStableFunc(changes, func(a, b participants.ChangedFact) int {
 			return slices.Index(lastToFirst, b.Fact) - slices.Index(lastToFirst, a.Fact)
 		})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/importer"
+	"github.com/wedsync/wedsync/edge/op"
 )
 
 const exportPath = "/admin/weddings.csv"
@@ -22,7 +23,7 @@ const exportPath = "/admin/weddings.csv"
 // routeImport adds the page for spreadsheets. The browser sends the file again with each correction, so the node keeps nothing.
 func (h *Handler) routeImport(s *site.Router) {
 	s.Page(site.Page{Path: site.ImportPath, Under: site.WeddingsPath, Scope: access.WeddingsWrite, Planners: true, Show: func(v *site.Visit) (site.Screen, error) {
-		setup, err := v.Setup(v.Context())
+		setup, err := v.Settings.Get(v.Context(), op.None{})
 		return site.Screen{Title: "Import a spreadsheet", Body: importBody(setup.TimeZone)}, err
 	}})
 	s.Endpoint("POST "+site.ImportPath, func(w http.ResponseWriter, v *site.Visit) {
@@ -30,14 +31,14 @@ func (h *Handler) routeImport(s *site.Router) {
 		s.Answer(w, v, site.ForPlanners(h.importFile))
 	})
 	s.Endpoint("GET "+exportPath, func(w http.ResponseWriter, v *site.Visit) {
-		text, err := v.ExportWeddings(v.Context())
+		text, err := v.Imports.Export(v.Context(), op.None{})
 		if err != nil {
 			v.Server.Fail(w, v, err)
 			return
 		}
 		w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 		w.Header().Set("Content-Disposition", `attachment; filename="weddings.csv"`)
-		_, _ = w.Write(text)
+		_, _ = w.Write(text.Body)
 	})
 }
 
@@ -53,8 +54,8 @@ func (*Handler) importFile(v *site.Visit) (templ.Component, error) {
 	if f.action == sendDetails {
 		in.Step = sendDetails
 	}
-	report, err := v.Import(v.Context(), in)
-	return importResult(report, f), err
+	report, err := v.Imports.Weddings(v.Context(), op.BodyOf(in))
+	return importResult(&report, f), err
 }
 
 // sendDetails is the second step of an import.

@@ -7,7 +7,8 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/directory"
 )
 
 // preferredCard returns the form for a contact's preferred method, or nothing if there is no choice to make. It reads the contact
@@ -16,7 +17,7 @@ func preferredCard(v *site.Visit, id string) templ.Component {
 	if id == "" || !v.May(access.ContactsWrite) {
 		return templ.NopComponent
 	}
-	c, err := v.Contact(v.Context(), id)
+	c, err := v.Directory.Get(v.Context(), directory.Ref{ID: id})
 	kinds := c.Kinds()
 	if err != nil || len(kinds) < 2 {
 		return templ.NopComponent
@@ -28,6 +29,6 @@ func preferredCard(v *site.Visit, id string) templ.Component {
 }
 
 func (*Handler) savePreferred(v *site.Visit) (templ.Component, error) {
-	change := resource.ContactChange{Prefers: new(v.PostFormValue("prefers"))}
-	return site.Done("Saved. It applies to all of their weddings."), v.ChangeContact(v.Context(), v.FormValue("contact"), change)
+	change := directory.ContactChange{Prefers: new(v.PostFormValue("prefers"))}
+	return site.Done("Saved. It applies to all of their weddings."), op.Err(v.Directory.Change(v.Context(), directory.ChangeInput{ID: v.FormValue("contact"), Body: change}))
 }

@@ -32,7 +32,7 @@ func (*Handler) linkRecord(v *site.Visit) (templ.Component, error) {
 	if id == "" {
 		done = "The link has been removed."
 	}
-	err := v.LinkRecord(v.Context(), v.PathValue("id"), v.PathValue("row"), id)
+	err := v.Participants.SetRecord(v.Context(), v.PathValue("id"), v.PathValue("row"), id)
 	if p := problem.Of(err); len(p.Errors) > 0 {
 		return nil, problem.New(p.Code, "%s.", p.Errors[0].Reason)
 	}

@@ -15,7 +15,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // readRemarks marks a person's remarks as read, up to the last one that the page showed.
@@ -24,12 +25,12 @@ func (h *Handler) readRemarks(v *site.Visit) (templ.Component, error) {
 	if err != nil {
 		return nil, site.FormProblem(err)
 	}
-	_, err = v.ReadRemarks(v.Context(), v.PathValue("id"), api.RemarksRead{UpTo: upTo, Row: v.PathValue("row")})
+	_, err = v.Participants.ReadRemarks(v.Context(), op.ForWedding(v.PathValue("id"), &participants.RemarksRead{UpTo: upTo, Row: v.PathValue("row")}))
 	return site.Done("Marked as read."), plainProblem(err)
 }
 
 func (h *Handler) withdrawDecline(v *site.Visit) (templ.Component, error) {
-	row, err := v.WithdrawDecline(v.Context(), v.PathValue("id"), v.PathValue("row"))
+	row, err := v.Participants.WithdrawDecline(v.Context(), participants.RowRef{ID: v.PathValue("id"), Row: v.PathValue("row")})
 	return site.Done("Noted: " + site.PersonName(row.Name, row.ID, row.Kind) + " can make it after all, and has yet to confirm the details."), plainProblem(err)
 }
 
@@ -108,7 +109,7 @@ func remarkDoubts(r *answers.Remark) (all []string) {
 
 // formerRows returns a row for each person who has left the wedding and whose remarks are unread.
 func formerRows(v *site.Visit, id string, current []messaging.Row) (all []messaging.Row, err error) {
-	remarks, err := v.Remarks(v.Context(), id)
+	remarks, err := op.Items(v.Participants.Remarks(v.Context(), op.Wedding{ID: id}))
 	for _, r := range slices.Backward(remarks) {
 		theirs := func(row messaging.Row) bool { return row.ID == r.Row }
 		if !r.Read.IsZero() || slices.ContainsFunc(current, theirs) {

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 func missingPeriod(gap wedding.Gap) templ.Component {
@@ -164,7 +164,7 @@ func reviewBanner(v *site.Visit, x *weddingView) templ.Component {
 }
 
 // reviewAllBanner asks for a review of all upcoming weddings.
-func reviewAllBanner(v *site.Visit, all *api.Unreviewed) templ.Component {
+func reviewAllBanner(v *site.Visit, all *weddings.Unreviewed) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -13,9 +13,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
+	"github.com/wedsync/wedsync/edge/service/settings"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 func (h *Handler) routeSetup(s *site.Router) {
@@ -27,8 +30,8 @@ func (h *Handler) routeSetup(s *site.Router) {
 		if !v.SeesWeddings() {
 			return site.GoTo(site.HomePath), nil
 		}
-		weddings, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{Limit: 1})
-		systems, _ := v.Integrations(v.Context(), "", 1) // a planner's key sees none
+		weddings, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
+		systems, _ := op.Items(v.Integrations.List(v.Context(), integrations.Filter{Limit: 1})) // a planner's key sees none
 		switch {
 		case len(weddings) == 0 && len(systems) > 0 && v.AllOwners():
 			return site.GoTo(site.HomePath), err
@@ -41,7 +44,7 @@ func (h *Handler) routeSetup(s *site.Router) {
 
 // account is the form of the account that sends one kind of message.
 type account struct {
-	api.Integration
+	integrations.Integration
 	form contract.Description // with only the form's fields
 
 	label          string
@@ -60,21 +63,21 @@ var accountForms = []struct{ vendor, label, fields string }{
 
 // setupView is the view model of the Settings page.
 type setupView struct {
-	api.Setup
+	settings.Setup
 	accounts []*account
 	weddings bool // there is at least one
 	agency   bool // the settings are an agency's
 }
 
 func readSetup(v *site.Visit) (*setupView, error) {
-	setup, err := v.Setup(v.Context())
+	setup, err := v.Settings.Get(v.Context(), op.None{})
 	x := &setupView{Setup: setup, agency: v.Caller().Agency() != ""}
 	for _, kind := range accountForms {
-		a := &account{Integration: api.Integration{ID: "agency-" + kind.vendor, Name: "Your " + kind.label + " account", Vendor: kind.vendor}, label: kind.label}
-		if at := slices.IndexFunc(setup.Accounts, func(id string) bool { return v.AccountVendor(id) == kind.vendor }); at >= 0 {
+		a := &account{Integration: integrations.Integration{ID: "agency-" + kind.vendor, Name: "Your " + kind.label + " account", Vendor: kind.vendor}, label: kind.label}
+		if at := slices.IndexFunc(setup.Accounts, func(id string) bool { return v.Directory.AccountVendor(id) == kind.vendor }); at >= 0 {
 			a.ID, a.listed = setup.Accounts[at], true
 		}
-		if in, err := v.Integration(v.Context(), a.ID); err == nil {
+		if in, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: a.ID}); err == nil {
 			a.Integration = in
 		} else if x.agency {
 			a.ID, a.shared = "", a.listed // the server chooses the ID of its own
@@ -84,7 +87,7 @@ func readSetup(v *site.Visit) (*setupView, error) {
 		a.order = strings.Fields(kind.fields)
 		others := func(f contract.Field) bool { return !slices.Contains(a.order, f.Name) }
 		a.form.Settings, a.form.Secrets = slices.DeleteFunc(slices.Clone(a.form.Settings), others), slices.DeleteFunc(slices.Clone(a.form.Secrets), others)
-		a.provider = providerOf(api.SettingTexts(a.Settings))
+		a.provider = providerOf(integrations.SettingTexts(a.Settings))
 		x.accounts = append(x.accounts, a)
 	}
 	return x, err
@@ -110,14 +113,14 @@ func (*Handler) setup(v *site.Visit) (site.Screen, error) {
 	if err != nil {
 		return site.Screen{}, err
 	}
-	some, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{Limit: 1})
+	some, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
 	x.weddings = len(some) > 0
 	return site.Screen{Title: "Settings", Body: setupBody(v, x)}, err
 }
 
 // saveSetup stores the settings in one of the page's forms. The accounts get a new name and logo too.
 func (*Handler) saveSetup(v *site.Visit) (templ.Component, error) {
-	change := api.SettingsChange{}
+	change := settings.Change{}
 	for name := range v.PostForm {
 		switch name {
 		case "reminders":
@@ -128,7 +131,7 @@ func (*Handler) saveSetup(v *site.Visit) (templ.Component, error) {
 			change[name] = v.PostFormValue(name)
 		}
 	}
-	if err := v.ChangeSettings(v.Context(), change); err != nil {
+	if err := op.Err(v.Settings.Patch(v.Context(), op.BodyOf(change))); err != nil {
 		return nil, err
 	}
 	x, err := readSetup(v)
@@ -156,23 +159,19 @@ func storeAccount(v *site.Visit, x *setupView, a *account, changed map[string]an
 	}
 	maps.DeleteFunc(settings, func(_ string, value any) bool { return value == "" })
 	a.Settings, _ = json.Marshal(settings) // it came from JSON
-	checked := api.Checked{Vendor: whole.Vendor, Settings: a.Settings, Secrets: api.SecretsOf(v.PostForm, a.form.Secrets)}
+	checked := integrations.Checked{Vendor: whole.Vendor, Settings: a.Settings, Secrets: integrations.SecretsOf(v.PostForm, a.form.Secrets)}
 	if a.Revision > 0 {
 		checked.ID = a.ID
 	}
-	wrong, err := v.Check(v.Context(), checked)
+	wrong, err := v.Integrations.Check(v.Context(), checked)
 	if len(wrong) > 0 && changed != nil {
 		return site.WrongFields(problem.FieldInvalid, "some details of the account are missing or invalid", wrong)
 	}
-	store := v.Put
-	if a.ID == "" {
-		store = v.Create
-	}
 	if a.Problems, a.Category, a.Everybody = nil, whole.Category, len(a.Owner) == 0 && !x.agency; err == nil {
-		a.Integration, err = store(v.Context(), a.Integration)
+		a.Integration, err = storeIntegration(v, a.Integration)
 	}
 	if err == nil && len(checked.Secrets) > 0 {
-		err = v.SetSecrets(v.Context(), a.ID, checked.Secrets)
+		err = op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: a.ID, Body: checked.Secrets}))
 	}
 	return err
 }
@@ -186,29 +185,29 @@ func (*Handler) saveAccount(v *site.Visit) (templ.Component, error) {
 	}
 	a, changed := x.accounts[at], map[string]any{}
 	for _, f := range a.form.Settings {
-		if field := api.SettingField + f.Name; v.PostForm.Has(field) {
+		if field := integrations.SettingField + f.Name; v.PostForm.Has(field) {
 			changed[f.Name] = strings.TrimSpace(v.PostFormValue(field))
 		}
 	}
 	if err := completeMailAccount(v, a, changed); err != nil {
 		return nil, err
 	}
-	if err := v.CheckSettingsChange(v.Context()); err != nil {
+	if err := v.Settings.CheckChange(v.Context()); err != nil {
 		return nil, err
 	}
 	if err := storeAccount(v, x, a, changed, a.Revision == 0); err != nil {
 		return nil, err
 	}
-	change := api.SettingsChange{}
+	change := settings.Change{}
 	if a.shared {
 		change["accounts"] = append([]string{a.ID}, x.Accounts...)
 	} else if !a.listed {
 		change["accounts"] = append(slices.Clone(x.Accounts), a.ID)
 	}
-	if to := v.PostFormValue(api.SettingField + "to"); at == 0 && x.PlannerEmail == "" && !strings.Contains(to, ",") {
+	if to := v.PostFormValue(integrations.SettingField + "to"); at == 0 && x.PlannerEmail == "" && !strings.Contains(to, ",") {
 		change["plannerEmail"] = to
 	}
-	if err := v.ChangeSettings(v.Context(), change); err != nil {
+	if err := op.Err(v.Settings.Patch(v.Context(), op.BodyOf(change))); err != nil {
 		return nil, err
 	}
 	return site.GoTo(site.SetupPath + "?tested=" + a.label), testAccount(v, a)
@@ -216,7 +215,7 @@ func (*Handler) saveAccount(v *site.Visit) (templ.Component, error) {
 
 // testAccount sends a test message and, if the account has a mailbox, waits for a mail to come back.
 func testAccount(v *site.Visit, a *account) error {
-	attempt, err := v.Test(v.Context(), a.ID)
+	attempt, err := v.Integrations.Test(v.Context(), integrations.TestInput{ID: a.ID})
 	if err != nil {
 		return err
 	}
@@ -228,4 +227,12 @@ func testAccount(v *site.Visit, a *account) error {
 		return testMailbox(v, a)
 	}
 	return nil
+}
+
+// storeIntegration creates an integration that has no ID, and replaces any other.
+func storeIntegration(v *site.Visit, in integrations.Integration) (integrations.Integration, error) {
+	if in.ID == "" {
+		return v.Integrations.Create(v.Context(), op.BodyOf(in))
+	}
+	return v.Integrations.Put(v.Context(), integrations.PutInput{ID: in.ID, Body: in})
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 const (
@@ -85,7 +85,7 @@ func signInFields(signIn string) []string {
 func keptFields() []string { return []string{"from", "to", "username", "language"} }
 
 func keptFieldsSelector() string {
-	return strings.Join(lists.Map(keptFields(), func(name string) string { return "#mail-account [name='" + api.SettingField + name + "']" }), ",")
+	return strings.Join(lists.Map(keptFields(), func(name string) string { return "#mail-account [name='" + integrations.SettingField + name + "']" }), ",")
 }
 
 // showMailForm returns the fields of the mail account with a provider's preset. It stores nothing.
@@ -95,7 +95,7 @@ func (*Handler) showMailForm(v *site.Visit) (templ.Component, error) {
 		return nil, err
 	}
 	a := x.accounts[0]
-	values := api.SettingTexts(a.Settings)
+	values := integrations.SettingTexts(a.Settings)
 	if chosen := findProvider(func(p provider) bool { return p.name == v.Query(providerField) }); chosen != a.provider {
 		values = map[string]string{"host": chosen.smtp, "sign_in": chosen.signIn}
 		a.provider = chosen
@@ -103,7 +103,7 @@ func (*Handler) showMailForm(v *site.Visit) (templ.Component, error) {
 	values["imap_host"] = cmp.Or(values["imap_host"], a.provider.imap)
 	values["inbound_server"] = cmp.Or(values["inbound_server"], a.provider.receiver)
 	for _, name := range keptFields() {
-		values[name] = v.Query(api.SettingField + name)
+		values[name] = v.Query(integrations.SettingField + name)
 	}
 	return mailAccountFields(a, values), nil
 }
@@ -111,21 +111,21 @@ func (*Handler) showMailForm(v *site.Visit) (templ.Component, error) {
 // completeMailAccount adds the user name that a preset implies. It refuses a new IMAP server without the account's secrets,
 // because the stored ones are not sent to another server, and the account would stop sending.
 func completeMailAccount(v *site.Visit, a *account, changed map[string]any) error {
-	posted := func(name string) string { return strings.TrimSpace(v.PostFormValue(api.SettingField + name)) }
+	posted := func(name string) string { return strings.TrimSpace(v.PostFormValue(integrations.SettingField + name)) }
 	if from, err := mail.ParseAddress(posted("from")); err == nil && posted("username") == "" {
 		if providerOf(map[string]string{"host": posted("host")}).smtp != "" {
 			changed["username"] = from.Address
 		}
 	}
-	stored := api.SettingTexts(a.Settings)
+	stored := integrations.SettingTexts(a.Settings)
 	differs := func(name string) bool { return !strings.EqualFold(posted(name), stored[name]) }
 	if posted("imap_host") == "" || !slices.ContainsFunc([]string{"imap_host", "imap_port", "imap_tls"}, differs) {
 		return nil
 	}
 	var wrong []problem.Field
 	for _, name := range signInFields(posted("sign_in")) {
-		if slices.Contains(a.Secrets, name) && v.PostFormValue(api.SecretField+name) == "" {
-			wrong = append(wrong, problem.Field{Field: api.SecretField + name, Reason: "must be entered again, so that it may be sent to the IMAP server too"})
+		if slices.Contains(a.Secrets, name) && v.PostFormValue(integrations.SecretField+name) == "" {
+			wrong = append(wrong, problem.Field{Field: integrations.SecretField + name, Reason: "must be entered again, so that it may be sent to the IMAP server too"})
 		}
 	}
 	if len(wrong) > 0 {
@@ -134,11 +134,11 @@ func completeMailAccount(v *site.Visit, a *account, changed map[string]any) erro
 	return nil
 }
 
-func (a *account) hasMailbox() bool { return api.SettingTexts(a.Settings)["imap_host"] != "" }
+func (a *account) hasMailbox() bool { return integrations.SettingTexts(a.Settings)["imap_host"] != "" }
 
 // testMailbox returns an error unless a mail to the account's own address arrives in its mailbox.
 func testMailbox(v *site.Visit, a *account) error {
-	trip, err := v.TestMailbox(v.Context(), a.ID)
+	trip, err := v.Integrations.TestMailbox(v.Context(), integrations.Ref{ID: a.ID})
 	why := map[string]string{
 		"refused":      "The IMAP server refused the sign-in. Check the user name and the password, and that IMAP is turned on for your mailbox.",
 		"unreadable":   "Your mailbox could not be opened. Check the IMAP server, its port and its security, and that IMAP is turned on for your mailbox.",

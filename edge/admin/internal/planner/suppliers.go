@@ -12,14 +12,17 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/directory"
+	"github.com/wedsync/wedsync/edge/service/integrations"
+	"github.com/wedsync/wedsync/edge/service/mappings"
+	"github.com/wedsync/wedsync/edge/service/suppliers"
 )
 
 // supplier is an owner who works on a wedding, or has a contact or an integration.
 type supplier struct {
-	api.Supplier
+	suppliers.Supplier
 	contact  contacts.Contact  // zero if there is none, or if the visitor may not see it
 	own      []*site.Member    // the supplier's integrations; set by findMembers
 	contacts []tracking.Method // set by findContacts
@@ -49,7 +52,7 @@ func findDetails(v *site.Visit, shown ...*supplier) error {
 	}
 	for _, s := range shown {
 		if v.May(access.ContactsRead) {
-			s.contact, _ = v.Contact(v.Context(), registry.ContactID(s.Owner)) // not every supplier has one
+			s.contact, _ = v.Directory.Get(v.Context(), directory.Ref{ID: registry.ContactID(s.Owner)}) // not every supplier has one
 		}
 		if err := s.findContacts(v); err != nil {
 			return err
@@ -67,10 +70,10 @@ func findMembers(v *site.Visit, shown []*supplier) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	healths, err := v.HealthsOf(v.Context(), ids)
+	healths, err := v.Integrations.HealthsOf(v.Context(), ids)
 	for _, s := range shown {
 		for _, id := range s.Integrations {
-			if in, err := v.Integration(v.Context(), id); err == nil { // otherwise it has just been deleted
+			if in, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: id}); err == nil { // otherwise it has just been deleted
 				s.own = append(s.own, &site.Member{Integration: in, Health: healths[in.ID]})
 			}
 		}
@@ -81,13 +84,13 @@ func findMembers(v *site.Visit, shown []*supplier) error {
 // findContacts sorts the supplier's integrations, and the shared ones that reach them, into addresses and systems.
 func (s *supplier) findContacts(v *site.Visit) (err error) {
 	if v.SeesWeddings() {
-		if s.contacts, err = v.SupplierMethods(v.Context(), &s.Supplier); err != nil {
+		if s.contacts, err = v.Suppliers.Methods(v.Context(), &s.Supplier); err != nil {
 			return err
 		}
 	}
 	for _, m := range s.own {
 		reach := contract.ReachOf(m.Category)
-		method := tracking.Method{Kind: reach.Kind, Contact: api.SettingTexts(m.Settings)[reach.Setting]}
+		method := tracking.Method{Kind: reach.Kind, Contact: integrations.SettingTexts(m.Settings)[reach.Setting]}
 		switch {
 		case method.Kind == "":
 			s.systems = append(s.systems, m)
@@ -125,7 +128,7 @@ func (s *supplier) owns(t event.Target) bool {
 }
 
 // rulesIn describes the supplier's notification rules in a mapping that sends to them.
-func (s *supplier) rulesIn(m *api.Mapping) []string {
+func (s *supplier) rulesIn(m *mappings.Mapping) []string {
 	return site.RulesOf(&m.Targets[slices.IndexFunc(m.Targets, s.owns)])
 }
 
@@ -142,11 +145,11 @@ func (x *supplierList) url(page int) string {
 
 func (*Handler) suppliers(v *site.Visit) (site.Screen, error) {
 	x := &supplierList{search: v.Trimmed("q")}
-	shown, found, err := v.FindSuppliers(v.Context(), x.search, v.WantedPage(), site.ShownAtOnce)
+	shown, found, err := v.Suppliers.Find(v.Context(), x.search, v.WantedPage(), site.ShownAtOnce)
 	if err != nil {
 		return site.Screen{}, err
 	}
-	x.suppliers, x.Found = lists.Map(shown, func(s *api.Supplier) *supplier { return &supplier{Supplier: *s} }), found
+	x.suppliers, x.Found = lists.Map(shown, func(s *suppliers.Supplier) *supplier { return &supplier{Supplier: *s} }), found
 	x.Page, x.Pages = v.PageOf(found, site.ShownAtOnce)
 	if err := findDetails(v, x.suppliers...); err != nil {
 		return site.Screen{}, err
@@ -160,20 +163,20 @@ func (*Handler) supplier(v *site.Visit) (site.Screen, error) {
 	if err != nil || len(owner) == 0 {
 		return site.Screen{}, problem.New(problem.NotFound, "%.80q is not a supplier's ID, such as 42 or venueId=7", v.Query("owner"))
 	}
-	known, err := v.FindSupplier(v.Context(), owner)
+	known, err := v.Suppliers.Get(v.Context(), owner)
 	if err != nil {
 		return site.Screen{}, err
 	}
 	if known == nil && !v.AllOwners() {
 		return site.Screen{}, problem.New(problem.NotFound, "there is no such supplier")
 	}
-	s := &supplier{Supplier: *cmp.Or(known, &api.Supplier{Owner: owner})}
+	s := &supplier{Supplier: *cmp.Or(known, &suppliers.Supplier{Owner: owner})}
 	if err := findDetails(v, s); err != nil {
 		return site.Screen{}, err
 	}
-	var mappings []api.Mapping
+	var mappings []mappings.Mapping
 	if v.May(access.MappingsRead) {
-		if mappings, err = v.MappingsTo(v.Context(), lists.Map(s.own, func(m *site.Member) string { return m.ID })); err != nil {
+		if mappings, err = v.Mappings.To(v.Context(), lists.Map(s.own, func(m *site.Member) string { return m.ID })); err != nil {
 			return site.Screen{}, err
 		}
 	}

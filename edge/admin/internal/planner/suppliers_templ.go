@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/service/mappings"
 )
 
 func suppliersBody(v *site.Visit, x *supplierList) templ.Component {
@@ -653,7 +653,7 @@ func nextWedding(v *site.Visit, e *wedding.Entry, more int) templ.Component {
 	})
 }
 
-func supplierBody(v *site.Visit, s *supplier, mappings []api.Mapping) templ.Component {
+func supplierBody(v *site.Visit, s *supplier, mappings []mappings.Mapping) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -694,7 +694,7 @@ func supplierBody(v *site.Visit, s *supplier, mappings []api.Mapping) templ.Comp
 	})
 }
 
-func supplierPart(v *site.Visit, s *supplier, mappings []api.Mapping) templ.Component {
+func supplierPart(v *site.Visit, s *supplier, mappings []mappings.Mapping) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/input/table"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -34,11 +35,11 @@ func (*Handler) importSuppliers(v *site.Visit) (templ.Component, error) {
 	if err != nil {
 		return nil, err
 	}
-	report, err := v.ImportContacts(v.Context(), importer.ContactImport{
+	report, err := v.Imports.Contacts(v.Context(), op.BodyOf(importer.ContactImport{
 		File: f.file, Encoding: f.encoding, Sheet: f.sheet, Columns: f.columns, Skip: f.skip,
 		Review: true, SkipMistakes: true, DryRun: f.action == "",
-	})
-	return supplierImportResult(report, f), err
+	}))
+	return supplierImportResult(&report, f), err
 }
 
 // uploadedFile parses a form, and returns the contents of its field "file".

@@ -10,9 +10,10 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // routeTeam adds the actions that change who works on a wedding.
@@ -32,7 +33,7 @@ func (h *Handler) routeTeam(s *site.Router) {
 		return removeDialog(x, x.person(x.row), x.row), nil
 	}))
 	s.Act(row+"/remove", site.About(pathWedding, func(v *site.Visit, x *weddingView) (templ.Component, error) {
-		return site.AsNotice{Component: site.Done(x.person(x.row).name + " no longer works on this wedding.")}, v.DeleteParticipant(v.Context(), x.ID, x.row.ID)
+		return site.AsNotice{Component: site.Done(x.person(x.row).name + " no longer works on this wedding.")}, v.Participants.Remove(v.Context(), participants.RemoveInput{ID: x.ID, Participant: x.row.ID})
 	}))
 }
 
@@ -41,33 +42,33 @@ const suggestedSuppliers = 20
 
 // supplierForm shows the form that adds a supplier, with the suppliers who match the name that has been typed.
 func (*Handler) supplierForm(v *site.Visit, x *weddingView) (_ templ.Component, err error) {
-	var known []resource.Participant
+	var known []participants.Participant
 	if name := v.Trimmed("name"); name != "" {
-		known, err = v.SuggestSuppliers(v.Context(), name, suggestedSuppliers)
+		known, err = v.Suppliers.Suggest(v.Context(), name, suggestedSuppliers)
 	}
 	if x.row.ID == "" {
 		x.row.Role = v.Trimmed("role") // set by the button that fills a vacancy
 	}
-	return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds()), err
+	return supplierDialog(v.URL.Path, x.row, known, v.Directory.AddressKinds(v.Context())), err
 }
 
 // addSupplier adds a supplier, in place of the one in the path if there is one.
 func (*Handler) addSupplier(v *site.Visit, x *weddingView) (templ.Component, error) {
 	text := func(name string) string { return strings.TrimSpace(v.PostFormValue(name)) }
-	p := resource.Participant{Name: text("name"), Role: text("role"), Email: text("email"), Mobile: text("mobile"), Phone: text("mobile")}
+	p := participants.Participant{Name: text("name"), Role: text("role"), Email: text("email"), Mobile: text("mobile"), Phone: text("mobile")}
 	if p.Name == "" {
 		return nil, site.WrongField(problem.FieldInvalid, "name", "enter the supplier’s name")
 	}
-	present, err := v.Participants(v.Context(), x.ID)
-	known, failed := v.SimilarSuppliers(v.Context(), p)
+	present, err := op.Items(v.Participants.List(v.Context(), op.Wedding{ID: x.ID}))
+	known, failed := v.Suppliers.Similar(v.Context(), p)
 	if err = cmp.Or(err, failed); err != nil {
 		return nil, err
 	}
-	p = v.Recognize(p, known)
+	p = v.Suppliers.Recognize(v.Context(), p, known)
 	if p.Email != "" && p.Mobile != "" {
 		p.Prefers = text("prefers")
 	}
-	at := slices.IndexFunc(present, func(other resource.Participant) bool {
+	at := slices.IndexFunc(present, func(other participants.Participant) bool {
 		sameRole := other.Role == p.Role || team.SameRole(x.roleOf(other.ID), p.Role)
 		return other.SamePerson(&p) && (other.ID == x.row.ID || sameRole)
 	})
@@ -79,16 +80,16 @@ func (*Handler) addSupplier(v *site.Visit, x *weddingView) (templ.Component, err
 	default:
 		return nil, site.WrongField(problem.FieldInvalid, "name", p.Name+" already works on this wedding")
 	}
-	if err := v.IntroduceParticipant(v.Context(), x.ID, p); err != nil {
+	if err := op.Err(v.Participants.Put(v.Context(), participants.PutInput{ID: x.ID, Participant: p.ID, Notify: "true", Body: p})); err != nil {
 		return nil, addressProblem(err)
 	}
 	return site.AsNotice{Component: addedNotice(v, x.ID, &p)}, nil
 }
 
 // addedNotice confirms that a supplier was added. It is a warning if the supplier works at another wedding on the same day.
-func addedNotice(v *site.Visit, id string, p *resource.Participant) templ.Component {
+func addedNotice(v *site.Visit, id string, p *participants.Participant) templ.Component {
 	text := p.Name + " now works on this wedding."
-	clashes, _ := v.Clashes(v.Context(), id, p.ID) // the supplier has been added, and preflight reports a clash too
+	clashes, _ := v.Weddings.Clashes(v.Context(), id, p.ID) // the supplier has been added, and preflight reports a clash too
 	if len(clashes) == 0 {
 		return site.Done(text)
 	}
@@ -100,7 +101,7 @@ func addedNotice(v *site.Visit, id string, p *resource.Participant) templ.Compon
 }
 
 // clashWords describes another wedding of the supplier with a name.
-func clashWords(name string, clash api.WeddingClash) string {
+func clashWords(name string, clash weddings.WeddingClash) string {
 	other := " also works at the wedding of " + cmp.Or(clash.Couple, clash.Wedding)
 	if clash.Wedding == "" {
 		other = " has another wedding"
@@ -113,8 +114,8 @@ func (*Handler) renameSupplier(v *site.Visit, x *weddingView) (templ.Component, 
 	if name == "" {
 		return nil, site.WrongField(problem.FieldInvalid, "name", "enter the supplier’s name")
 	}
-	present, err := v.Participants(v.Context(), x.ID)
-	at := slices.IndexFunc(present, func(p resource.Participant) bool { return p.ID == x.row.ID })
+	present, err := op.Items(v.Participants.List(v.Context(), op.Wedding{ID: x.ID}))
+	at := slices.IndexFunc(present, func(p participants.Participant) bool { return p.ID == x.row.ID })
 	if err != nil || at < 0 {
 		return nil, plainProblem(cmp.Or[error](err, problem.New(problem.ParticipantUnknown, "she has just left")))
 	}
@@ -122,7 +123,7 @@ func (*Handler) renameSupplier(v *site.Visit, x *weddingView) (templ.Component, 
 	if role == x.row.Role { // a contact's role goes on following the contact
 		role = present[at].Role
 	}
-	return site.AsNotice{Component: saved}, v.RenameParticipant(v.Context(), x.ID, present[at], name, role)
+	return site.AsNotice{Component: saved}, v.Participants.Rename(v.Context(), x.ID, present[at], name, role)
 }
 
 // roleOf returns a participant's role, which may be the contact's.
@@ -137,7 +138,7 @@ func (x *weddingView) roleOf(id string) string {
 
 // completes reports whether the form has an address that a participant lacks, as after an interrupted attempt to add
 // that participant. replaced is the participant whom the form replaces, or empty.
-func completes(form, present *resource.Participant, replaced string) bool {
+func completes(form, present *participants.Participant, replaced string) bool {
 	if replaced != "" && replaced != present.ID {
 		return false
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/internal/resource"
+	"github.com/wedsync/wedsync/edge/service/participants"
 )
 
 // personButtons shows a person's main action, and the others in a menu.
@@ -283,7 +283,7 @@ func actionButton(p person, a rowAction, quiet bool) templ.Component {
 
 // supplierDialog adds a supplier, in place of old if that row has an ID. It asks for suggestions while the name is typed, and
 // the script fills in a known supplier's details.
-func supplierDialog(action string, old *messaging.Row, known []resource.Participant, kinds []string) templ.Component {
+func supplierDialog(action string, old *messaging.Row, known []participants.Participant, kinds []string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

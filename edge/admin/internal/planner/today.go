@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/internal/agenda"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/runsheets"
 )
 
 // delayChoices are the minutes on the buttons for running late.
@@ -31,7 +32,7 @@ func (*Handler) runLate(v *site.Visit, x *weddingView) (templ.Component, error) 
 		delay.From = cmp.Or(v.PostFormValue("from"), x.probablyLate(v.Now()))
 		delay.KeepCeremony = delay.From != facts.Ceremony
 	}
-	sheet, err := v.RunLate(v.Context(), x.ID, delay, false)
+	sheet, err := v.RunSheets.PutDelay(v.Context(), runsheets.DelayInput{ScheduleEdit: runsheets.ScheduleEdit{ID: x.ID}, Body: delay})
 	if err != nil {
 		if p := problem.Of(err); len(p.Errors) > 0 && slices.Contains(delayChoices, minutes) {
 			return nil, problem.New(p.Code, "this delay cannot move anything, because the item is gone or the ceremony would pass midnight. Change the times under Edit.")

@@ -18,8 +18,10 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // weddingView is the view model of a wedding's page.
@@ -29,7 +31,7 @@ type weddingView struct {
 	row       *messaging.Row  // the row in the path; empty if it names none
 	former    []messaging.Row // see formerRows
 	removed   []messaging.Row // the removed suppliers who have not been told
-	history   []api.ChangedFact
+	history   []participants.ChangedFact
 	ready     *readiness.Readiness
 	zone      *time.Location    // nil if times keep their own offset
 	systems   map[string]string // the names of the rows' integrations, by ID
@@ -45,13 +47,13 @@ type weddingView struct {
 }
 
 func (h *Handler) wedding(v *site.Visit, x *weddingView) (_ site.Screen, err error) {
-	if x.history, err = v.WeddingHistory(v.Context(), x.ID); err != nil {
+	if x.history, err = op.Items(v.Participants.History(v.Context(), op.Wedding{ID: x.ID})); err != nil {
 		return site.Screen{}, plainProblem(err)
 	}
-	x.history = slices.DeleteFunc(x.history, func(c api.ChangedFact) bool {
+	x.history = slices.DeleteFunc(x.history, func(c participants.ChangedFact) bool {
 		return c.Fact == facts.Status && c.Previous == "" && c.Value != facts.Cancelled
 	})
-	checked, err := v.Readiness(v.Context(), []api.Wedding{{ID: x.ID}})
+	checked, err := v.Weddings.Readiness(v.Context(), []weddings.FoundWedding{{ID: x.ID}})
 	if err != nil || len(checked) == 0 {
 		return site.Screen{}, plainProblem(cmp.Or[error](err, problem.New(problem.WeddingUnknown, "it was just erased")))
 	}
@@ -73,7 +75,7 @@ func (h *Handler) wedding(v *site.Visit, x *weddingView) (_ site.Screen, err err
 	})
 	x.nameSystems(v)
 	if slices.ContainsFunc(x.rows, func(r messaging.Row) bool { return isSending(&r) }) {
-		x.holds, _ = v.HoldsOf(v.Context(), x.ID) // the rows are true without them
+		x.holds, _ = v.Deliveries.HoldsOf(v.Context(), x.ID) // the rows are true without them
 	}
 	return site.Screen{Title: coupleTitle(v, x.Couple, x.ID), Body: weddingBody(v, x), Live: []site.Part{{ID: "wedding", Body: weddingPart(v, x)}}}, nil
 }
@@ -103,11 +105,13 @@ func (x *weddingView) holdOf(r *messaging.Row) *event.Hold {
 
 // findOwnDetails finds what the page shows apart from the wedding's facts and rows.
 func (x *weddingView) findOwnDetails(v *site.Visit) (err error) {
-	if x.couple, err = v.CoupleAddresses(v.Context(), x.ID); err != nil {
+	couple, err := v.Participants.Couple(v.Context(), op.Wedding{ID: x.ID})
+	if err != nil {
 		return err
 	}
-	if x.unsent = v.HasDraft(x.ID); x.inUTC() {
-		setup, _ := v.Setup(v.Context()) // without it, nothing is proposed
+	x.couple = couple.Addresses
+	if x.unsent = v.Weddings.HasDraft(v.Context(), x.ID); x.inUTC() {
+		setup, _ := v.Settings.Get(v.Context(), op.None{}) // without it, nothing is proposed
 		x.proposedZone = setup.TimeZone
 	}
 	return nil
@@ -162,16 +166,16 @@ func readWedding(v *site.Visit, id string) (*weddingView, error) {
 	if err := v.RequirePlanner(); err != nil {
 		return nil, err
 	}
-	w, err := v.Wedding(v.Context(), id)
+	w, err := v.Weddings.Get(v.Context(), op.Wedding{ID: id})
 	if err != nil {
 		return nil, plainProblem(err)
 	}
-	recipients, err := v.Recipients(v.Context(), w.ID)
+	recipients, err := v.Participants.Recipients(v.Context(), op.Wedding{ID: w.ID})
 	if err != nil {
 		return nil, plainProblem(err)
 	}
 	w.Problems = slices.DeleteFunc(w.Problems, func(p facts.Problem) bool { return p.Fact == wedding.RestoreSource }) // see reviewNotice
-	x := &weddingView{View: w, rows: recipients.Items, removed: recipients.Removed, row: &messaging.Row{}, technical: !v.PlannerOnly()}
+	x := &weddingView{View: &w, rows: recipients.Items, removed: recipients.Removed, row: &messaging.Row{}, technical: !v.PlannerOnly()}
 	if w.TimeZone != "" {
 		x.zone, _ = time.LoadLocation(w.TimeZone) // nil for an unknown zone
 	}

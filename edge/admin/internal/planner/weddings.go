@@ -9,7 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 const (
@@ -36,15 +37,15 @@ type weddingList struct {
 	search, span   string
 	from, to       string // chosen dates
 	days           []weddingDay
-	elsewhere      []weddingDay // the days that begin on another page, without their weddings
-	previous, next string       // URLs of the neighboring pages
-	checked        string       // the URL of this page with the whole week checked; set if it has only a glance at the week
-	firstUse       bool         // there are no weddings at all
-	following      *api.Wedding // the next wedding, if the week has none
-	unreviewed     api.Unreviewed
+	elsewhere      []weddingDay           // the days that begin on another page, without their weddings
+	previous, next string                 // URLs of the neighboring pages
+	checked        string                 // the URL of this page with the whole week checked; set if it has only a glance at the week
+	firstUse       bool                   // there are no weddings at all
+	following      *weddings.FoundWedding // the next wedding, if the week has none
+	unreviewed     weddings.Unreviewed
 
 	today           []*weddingView
-	attention       api.Attention
+	attention       weddings.Attention
 	undated, drafts shortList
 }
 
@@ -74,7 +75,7 @@ func (h *Handler) weddings(v *site.Visit) (site.Screen, error) {
 	if x.to != "" && x.to < x.from {
 		x.from, x.to = x.to, x.from
 	}
-	sought := api.WeddingsSought{Name: x.search, From: x.from, To: x.to, After: v.Query("after"), Limit: weddingsShown}
+	sought := weddings.Filter{Name: x.search, From: x.from, To: x.to, After: v.Query("after"), Limit: weddingsShown}
 	for _, s := range weddingSpans() {
 		if s.id == v.Query("range") && x.week() {
 			x.span, sought.From, sought.To = s.id, dateOf(v, s.from), dateOf(v, s.to)
@@ -89,7 +90,7 @@ func (h *Handler) weddings(v *site.Visit) (site.Screen, error) {
 	case x.week():
 		err = x.findWeek(v)
 	case x.span == attentionRange:
-		x.attention, err = v.Attention(v.Context(), attentionShown)
+		x.attention, err = v.Weddings.Attention(v.Context(), weddings.AttentionInput{Limit: attentionShown})
 	default:
 		err = x.find(v, sought)
 	}
@@ -97,7 +98,7 @@ func (h *Handler) weddings(v *site.Visit) (site.Screen, error) {
 		err = x.explainEmpty(v)
 	}
 	if err == nil {
-		x.unreviewed, err = v.Unreviewed(v.Context())
+		x.unreviewed, err = v.Weddings.Unreviewed(v.Context(), op.PageInput{Limit: 1})
 	}
 	return site.Screen{Title: "Weddings", Body: weddingsBody(v, x), Live: []site.Part{{ID: "weddings", Body: weddingDays(v, x)}}}, err
 }
@@ -112,12 +113,13 @@ func dateOf(v *site.Visit, days int) string {
 func (x *weddingList) findWeek(v *site.Visit) (err error) {
 	var p *readiness.Preflight
 	if !v.Streams() && v.Query("sums") == "" {
-		p, x.attention, err = v.Glance(v.Context(), weekDays, v.WantedPage(), weddingsShown, waitingShown)
+		p, x.attention, err = v.Weddings.Glance(v.Context(), weekDays, v.WantedPage(), weddingsShown, waitingShown)
 	}
 	if p != nil {
 		x.checked = site.URL(site.WeddingsPath, map[string]string{"page": v.Query("page"), "sums": "1"})
 	} else if err == nil {
-		p, err = v.Preflight(v.Context(), weekDays)
+		p = new(readiness.Preflight)
+		*p, err = v.Weddings.Preflight(v.Context(), weddings.PreflightInput{Days: weekDays})
 	}
 	if err != nil {
 		return err
@@ -145,26 +147,26 @@ func (x *weddingList) findWeek(v *site.Visit) (err error) {
 		x.next = url(page + 1)
 	}
 	if page > 1 {
-		x.attention = api.Attention{}
+		x.attention = weddings.Attention{}
 		return nil
 	}
 	x.findToday(v, p.Weddings)
 	if x.checked != "" {
 		return x.findWaiting(v, p.Weddings[:min(len(p.Weddings), weddingsShown)])
 	}
-	if x.attention, err = v.Attention(v.Context(), waitingShown); err != nil {
+	if x.attention, err = v.Weddings.Attention(v.Context(), weddings.AttentionInput{Limit: waitingShown}); err != nil {
 		return err
 	}
 	return x.findWaiting(v, p.Weddings)
 }
 
 // find fills the list for a search or another range. It checks only the weddings on the page.
-func (x *weddingList) find(v *site.Visit, sought api.WeddingsSought) error {
-	found, next, err := v.FindWeddings(v.Context(), sought)
+func (x *weddingList) find(v *site.Visit, sought weddings.Filter) error {
+	found, next, err := op.Paged(v.Weddings.Find(v.Context(), sought))
 	if err != nil {
 		return err
 	}
-	all, err := v.Readiness(v.Context(), found)
+	all, err := v.Weddings.Readiness(v.Context(), found)
 	if err != nil {
 		return err
 	}
@@ -183,18 +185,18 @@ func (x *weddingList) find(v *site.Visit, sought api.WeddingsSought) error {
 	if next != "" {
 		x.next = site.URL(site.WeddingsPath, map[string]string{"q": x.search, "range": x.span, "from": x.from, "to": x.to, "after": next})
 	} else if x.span == upcomingRange {
-		x.undated, err = shortListOf(v, api.WeddingsSought{Undated: true})
+		x.undated, err = shortListOf(v, weddings.Filter{Undated: true})
 	}
 	return err
 }
 
 // explainEmpty finds what to suggest instead of an empty list.
 func (x *weddingList) explainEmpty(v *site.Visit) error {
-	some, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{Limit: 1})
+	some, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
 	if x.firstUse = len(some) == 0; err != nil || !x.week() {
 		return err
 	}
-	later, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{From: dateOf(v, weekDays), Limit: 1})
+	later, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{From: dateOf(v, weekDays), Limit: 1}))
 	if len(later) > 0 {
 		x.following = &later[0]
 	}

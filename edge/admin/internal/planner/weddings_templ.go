@@ -1112,7 +1112,7 @@ func noWeddings(v *site.Visit, x *weddingList) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if v.May(access.Admin) && len(v.AddressKinds()) == 0 {
+			if v.May(access.Admin) && len(v.Directory.AddressKinds(v.Context())) == 0 {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 101, "<p><a href=\"")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

@@ -11,7 +11,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 
 // lastReply returns the latest of a participant's unread remarks that the planner can record as an answer, or nil.
@@ -34,7 +36,7 @@ func answerByReply(declined bool) func(*site.Visit) (templ.Component, error) {
 		if err != nil || number == 0 {
 			return nil, site.FormProblem(cmp.Or(err, strconv.ErrRange))
 		}
-		row, err := v.ConfirmByPhone(v.Context(), v.PathValue("id"), v.PathValue("row"), api.PhoneAnswer{Declined: declined, Reply: number})
+		row, err := v.Participants.Confirm(v.Context(), participants.ConfirmInput{ID: v.PathValue("id"), Row: v.PathValue("row"), Body: &participants.PhoneAnswer{Declined: declined, Reply: number}})
 		return answerNoted(&row, declined), plainProblem(err)
 	}
 }
@@ -59,14 +61,14 @@ func (h *Handler) readEverywhere(v *site.Visit) (templ.Component, error) {
 	if err != nil {
 		return nil, site.FormProblem(err)
 	}
-	shown, err := v.Remarks(v.Context(), v.PathValue("id"))
+	shown, err := op.Items(v.Participants.Remarks(v.Context(), op.Wedding{ID: v.PathValue("id")}))
 	if err != nil {
 		return nil, plainProblem(err)
 	}
-	shown = slices.DeleteFunc(shown, func(r api.ListedRemark) bool {
+	shown = slices.DeleteFunc(shown, func(r participants.ListedRemark) bool {
 		return r.Row != v.PathValue("row") || r.Number > upTo || !r.Unclear || r.ID == ""
 	})
-	attention, err := v.Attention(v.Context(), attentionLimit)
+	attention, err := v.Weddings.Attention(v.Context(), weddings.AttentionInput{Limit: attentionLimit})
 	if err != nil {
 		return nil, plainProblem(err)
 	}
@@ -82,24 +84,24 @@ func (h *Handler) readEverywhere(v *site.Visit) (templ.Component, error) {
 }
 
 // readCopies marks a wedding's copies of some remarks as read. Those after another unread remark of the same person stay unread with it.
-func readCopies(v *site.Visit, id string, shown []api.ListedRemark) error {
-	all, err := v.Remarks(v.Context(), id)
+func readCopies(v *site.Visit, id string, shown []participants.ListedRemark) error {
+	all, err := op.Items(v.Participants.Remarks(v.Context(), op.Wedding{ID: id}))
 	if err != nil {
 		return err
 	}
-	var read api.RemarksRead
+	var read participants.RemarksRead
 	unseen := map[string]bool{} // by row
 	for _, r := range slices.Backward(all) {
 		switch {
 		case !r.Read.IsZero(), unseen[r.Row]:
-		case slices.ContainsFunc(shown, func(original api.ListedRemark) bool { return original.ID == r.ID }):
-			read = api.RemarksRead{Row: r.Row, UpTo: r.Number}
+		case slices.ContainsFunc(shown, func(original participants.ListedRemark) bool { return original.ID == r.ID }):
+			read = participants.RemarksRead{Row: r.Row, UpTo: r.Number}
 		default:
 			unseen[r.Row] = true
 		}
 	}
 	if read.UpTo > 0 {
-		_, err = v.ReadRemarks(v.Context(), id, read)
+		_, err = v.Participants.ReadRemarks(v.Context(), op.ForWedding(id, &read))
 	}
 	return err
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
 // Every page shows an incident banner and badges in the navigation. They are computed in a live view of their own,
@@ -52,8 +53,8 @@ const (
 
 // countDead counts the failed deliveries that have not been replayed or discarded.
 func countDead(v *Visit) (int, error) {
-	letters, _, err := v.DeadLetters(v.Context(), api.DeadFilter{}, 0, deadCounted)
-	return len(letters), err
+	letters, err := v.Deliveries.DeadLetters(v.Context(), deliveries.DeadPage{Limit: deadCounted})
+	return len(letters.Items), err
 }
 
 // around returns the live parts that all pages share. They must not identify the signed-in user.
@@ -80,7 +81,9 @@ func (v *Visit) around() []Part {
 
 // CachedIncidents returns the active incidents that the visitor may see. They are about a second old.
 func (v *Visit) CachedIncidents() ([]alerts.Incident, error) {
-	return v.Server.Incidents.Get(v, LiveEvery, func(v *Visit) ([]alerts.Incident, error) { return v.Incidents(v.Context()) })
+	return v.Server.Incidents.Get(v, LiveEvery, func(v *Visit) ([]alerts.Incident, error) {
+		return op.Items(v.Reports.Incidents(v.Context(), op.None{}))
+	})
 }
 
 // remedy returns the URL and label of an incident's button.

@@ -9,13 +9,14 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 // Member is an integration with its health.
 type Member struct {
-	api.Integration
+	integrations.Integration
 	Health event.Health
 
 	// A Fleet sets these fields.
@@ -144,11 +145,11 @@ func byName(ids []string) []string {
 }
 
 func findFleet(v *Visit) (*Fleet, error) {
-	healths, err := v.Healths(v.Context())
+	healths, err := op.Items(v.Integrations.Healths(v.Context(), integrations.HealthFilter{Limit: op.NoLimit}))
 	if err != nil {
 		return nil, err
 	}
-	integrations, err := v.Integrations(v.Context(), "", Everything)
+	integrations, err := op.Items(v.Integrations.List(v.Context(), integrations.Filter{Limit: op.NoLimit}))
 	if err != nil {
 		return nil, err
 	}
@@ -221,9 +222,6 @@ func (f *Fleet) count(m *Member) {
 		f.Late += m.Health.Late
 	}
 }
-
-// Everything is a page size large enough to list all objects.
-const Everything = 1 << 30
 
 // VendorName returns a vendor's display name, or its ID if it is unknown.
 func VendorName(id string) string { return cmp.Or(vendors.Describe(id).Name, id) }

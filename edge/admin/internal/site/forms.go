@@ -8,8 +8,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
 // ReadOwner parses a supplier ID such as "42", or pairs such as "supplierId=42, venueId=7".
@@ -43,7 +43,7 @@ func DescribeVendor(vendor string) (contract.Description, error) {
 // WrongText formats a validation error with the field's label.
 func WrongText(d contract.Description, wrong problem.Field) string {
 	name := wrong.Field
-	for kind, fields := range map[string][]contract.Field{api.SettingField: d.Settings, api.SecretField: d.Secrets} {
+	for kind, fields := range map[string][]contract.Field{integrations.SettingField: d.Settings, integrations.SecretField: d.Secrets} {
 		for _, f := range fields {
 			if kind+f.Name == wrong.Field {
 				name = f.Label

@@ -28,7 +28,7 @@ func WeddingURL(id string) string { return WeddingPath + url.PathEscape(id) }
 
 // WeddingLink returns the URL of a wedding's page, or "" if the visitor cannot open it.
 func (v *Visit) WeddingLink(id string) string {
-	id = v.LinkedID(id)
+	id = v.Weddings.LinkedID(v.Context(), id)
 	if id == "" || !v.SeesWeddings() {
 		return ""
 	}

@@ -324,7 +324,7 @@ func (srv *Server) follow(v *Visit, page, around *view, send func(...frame) bool
 				changed = append(changed, f)
 			}
 		}
-		if who, err := srv.Config.Sessions.Look(v.Token); err != nil || who != v.Caller() && srv.Config.API.As(who, v.Request).Caller().Rights() != v.Caller().Rights() {
+		if who, err := srv.Config.Sessions.Look(v.Token); err != nil || who != v.Caller() && srv.Config.API.As(who, v.Request).Rights() != v.Caller().Rights() {
 			send(own(sse("signed-out", nil)))
 			return
 		}

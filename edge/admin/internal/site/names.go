@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -47,7 +48,7 @@ func (v *Visit) FleetMembers() []Member {
 func (v *Visit) MappingTitles() map[string]string {
 	names := map[string]string{}
 	if v.May(access.MappingsRead) {
-		all, _ := v.Mappings(v.Context(), "", Everything) // on error, pages fall back to IDs
+		all, _ := op.Items(v.Mappings.List(v.Context(), op.Everything())) // on error, pages fall back to IDs
 		for i := range all {
 			names[all[i].ID] = all[i].Title
 		}
@@ -118,7 +119,7 @@ type CoupleRef struct {
 // Couple returns the name of a wedding's couple, or the wedding's ID if the visitor can see no name. integration is that
 // of a delivery about the wedding, or "".
 func (v *Visit) Couple(weddingID, integration string) CoupleRef {
-	return CoupleRef{cmp.Or(v.CoupleName(weddingID, integration), weddingID), v.WeddingLink(weddingID)}
+	return CoupleRef{cmp.Or(v.Weddings.CoupleName(v.Context(), weddingID, integration), weddingID), v.WeddingLink(weddingID)}
 }
 
 // CoupleFunc is [Visit.Couple], for the parts of a page that have no visit.
@@ -134,5 +135,5 @@ func (c CoupleRef) Subject(eventType string) string {
 
 // Workplace names the weddings that a person with an owner sees.
 func (srv *Server) Workplace(owner map[string]string) string {
-	return cmp.Or(srv.Config.API.AgencyName(owner), Sentence(cmp.Or(registry.OwnerWords(owner), "all weddings")))
+	return cmp.Or(srv.Config.API.Keys.AgencyName(owner), Sentence(cmp.Or(registry.OwnerWords(owner), "all weddings")))
 }

@@ -83,7 +83,7 @@ func (srv *Server) finishOIDC(w http.ResponseWriter, r *http.Request) {
 
 // firstSignIn mails a code to the provider's address. If there is none, it asks for the invited one.
 func (srv *Server) firstSignIn(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
-	if srv.Config.API.MailAccount() == "" {
+	if srv.Config.API.Keys.MailAccount() == "" {
 		srv.refuseOIDC(w, r, http.StatusUnauthorized, errors.New("a first sign-in needs a mail account"))
 		return
 	}

@@ -30,7 +30,7 @@ func (srv *Server) browserOrigin(r *http.Request) string {
 	if from, err := url.Parse(r.Referer()); err == nil && from.Host == r.Host {
 		return from.Scheme + "://" + from.Host
 	}
-	return cmp.Or(srv.Config.API.Settings().URL, OriginOf(r))
+	return cmp.Or(srv.Config.API.Settings.Installation().URL, OriginOf(r))
 }
 
 // flowsOf returns the browser's flows, newest first.

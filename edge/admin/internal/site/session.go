@@ -2,7 +2,6 @@ package site
 
 import (
 	"cmp"
-	"context"
 	"crypto/rand"
 	"crypto/subtle"
 	"errors"
@@ -13,9 +12,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/input/table"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/runsheets"
 )
 
 const (
@@ -42,7 +42,7 @@ func (srv *Server) protect(h http.HandlerFunc) http.Handler {
 		if r.URL.Path == ImportPath || r.URL.Path == ImportSuppliersPath { // nothing reads its body before the session is checked
 			limit += table.MaxBytes
 		} else if isDraftPath(r.URL.Path) { // nor this one
-			limit = api.MaxDraftBytes
+			limit = runsheets.MaxDraftBytes
 		}
 		r.Body = http.MaxBytesReader(w, r.Body, limit)
 		srv.same.Handler(h).ServeHTTP(w, r)
@@ -64,7 +64,7 @@ func (srv *Server) signedIn(h func(http.ResponseWriter, *Visit)) http.Handler {
 		}
 		who, err := find(token)
 		if err == nil {
-			h(w, &Visit{Request: r, Local: srv.Config.API.As(who, r), Server: srv, Token: token})
+			h(w, &Visit{Request: r, Services: srv.Config.API.Services, Server: srv, Token: token, caller: srv.Config.API.As(who, r)})
 			return
 		}
 		srv.askToSignIn(w, r)
@@ -180,9 +180,14 @@ func (srv *Server) signIn(w http.ResponseWriter, r *http.Request, key string) {
 	redirectBack(w, r)
 }
 
+func (srv *Server) audit(r *http.Request, who *access.Caller, action string, err error) {
+	ctx := op.WithCaller(r.Context(), srv.Config.API.As(who, r))
+	srv.Config.API.Audit.Record(ctx, nil, action, "", "", err)
+}
+
 // beginSession audits a new session and gives it to the browser.
 func (srv *Server) beginSession(w http.ResponseWriter, r *http.Request, token event.Secret, who *access.Caller) {
-	srv.Config.API.As(who, r).Audit(r.Context(), "session.begin", "", "", nil)
+	srv.audit(r, who, "session.begin", nil)
 	setCookie(w, r, &http.Cookie{Name: sessionCookie, Value: token.Reveal(), MaxAge: int(access.SessionAge / time.Second), HttpOnly: true}) //nolint:gosec // setCookie sets the rest
 }
 
@@ -190,7 +195,7 @@ func (srv *Server) signOut(w http.ResponseWriter, r *http.Request) {
 	token := cookie(r, sessionCookie)
 	if who, err := srv.Config.Sessions.Find(token); err == nil {
 		err := srv.Config.Sessions.End(r.Context(), token)
-		srv.Config.API.As(who, r).Audit(context.WithoutCancel(r.Context()), "session.end", "", "", err)
+		srv.audit(r, who, "session.end", err)
 		if err != nil {
 			problem.Write(w, r, problem.New(problem.LogUnavailable, "could not sign you out because the event log is not accepting writes; try again").After(time.Second).Because(err))
 			return

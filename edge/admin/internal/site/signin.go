@@ -93,7 +93,7 @@ func (srv *Server) mailCode(w http.ResponseWriter, r *http.Request, attempt acce
 	}
 	if to != "" {
 		srv.live.background(func(ctx context.Context) {
-			if err := srv.Config.API.MailCode(ctx, to, code); err != nil {
+			if err := srv.Config.API.Keys.MailCode(ctx, to, code); err != nil {
 				srv.Config.Logger.Error().Err(err).Msg("could not mail a sign-in code")
 			}
 		})

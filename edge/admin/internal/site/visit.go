@@ -2,6 +2,7 @@ package site
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -17,17 +19,24 @@ func (v *Visit) Trimmed(name string) string { return strings.TrimSpace(v.Query(n
 
 // who returns the name of the signed-in person or key.
 func (v *Visit) who() string {
-	return cmp.Or(v.Server.Config.API.PersonName(v.Caller().PersonID()), v.Caller().Actor())
+	return cmp.Or(v.Server.Config.API.Keys.PersonName(v.Caller().PersonID()), v.Caller().Actor())
 }
 
 // Visit is a request with a valid session.
 type Visit struct {
 	*http.Request
-	api.Local
+	*api.Services
 	Server *Server
 	page   *Page // nil for an action
 	Token  string
+	caller op.Caller
 }
+
+// Context returns the request's context, in which the services act for the visitor.
+func (v *Visit) Context() context.Context { return op.WithCaller(v.Request.Context(), v.caller) }
+
+// Caller returns the signed-in key or person.
+func (v *Visit) Caller() *access.Caller { return v.caller.Caller }
 
 // May reports whether the signed-in key has a scope.
 func (v *Visit) May(s access.Scope) bool { return v.Caller().Has(s) }

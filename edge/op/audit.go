@@ -1,0 +1,77 @@
+package op
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/access"
+)
+
+// Audit records what callers do.
+type Audit struct {
+	Log interface{ Audit(a event.Audit) } // never blocks
+	Now func() time.Time
+	// AgencyOf returns the agency of a wedding that the caller may see, or "".
+	AgencyOf func(c *access.Caller, wedding string) string
+}
+
+// Record records an action or a rejected attempt. The record belongs to owner or, if that is empty, to the caller's owner or the
+// wedding's agency.
+func (a *Audit) Record(ctx context.Context, owner map[string]string, action, target, detail string, err error) {
+	c := CallerOf(ctx)
+	if len(owner) == 0 {
+		owner = AuditedOwner(c.Owner(), c.Tenant())
+	}
+	if len(owner) == 0 && strings.HasPrefix(action, "wedding.") {
+		owner = AgencyOrNone(a.AgencyOf(c.Caller, target))
+	}
+	rec := event.Audit{At: a.Now(), Actor: c.Actor(), Action: action, Target: target, Outcome: "ok", Detail: detail, Owner: owner}
+	if err != nil {
+		rec.Outcome = ProblemOf(err).Code
+	}
+	if c.From.IsValid() {
+		rec.From = c.From.String()
+	}
+	a.Log.Audit(rec)
+}
+
+// Begin returns the function that records an action. It looks up the target's owner before the action, which may delete or reassign
+// the target. For a new target, it looks again afterward.
+func (a *Audit) Begin(ctx context.Context, action, target string, ownerOf func() map[string]string) func(detail string, err *error) {
+	owner := ownerOf()
+	return func(detail string, err *error) {
+		if owner == nil {
+			owner = ownerOf()
+		}
+		a.Record(ctx, owner, action, target, detail, *err)
+	}
+}
+
+// AuditedOwner returns the owner of a resource without the variables that the tenant chargedTo has added, so that
+// one owner cannot write into another's audit log.
+func AuditedOwner(owner map[string]string, chargedTo string) map[string]string {
+	if agency := event.AgencyOf(owner); agency != "" {
+		return event.AgencyOwner(agency)
+	}
+	owner = maps.Clone(owner)
+	if chargedTo != "" {
+		own := strings.Split(chargedTo, ",")
+		maps.DeleteFunc(owner, func(name, v string) bool { return !slices.Contains(own, name+"="+v) })
+	}
+	return owner
+}
+
+// Truncate shortens a caller's text to n bytes for a record.
+func Truncate(s string, n int) string { return s[:min(len(s), n)] }
+
+// AgencyOrNone returns the owner that an agency is, or nil for the installation.
+func AgencyOrNone(agency string) map[string]string {
+	if agency == "" {
+		return nil
+	}
+	return event.AgencyOwner(agency)
+}

@@ -1,0 +1,176 @@
+package deliveries
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/status"
+	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cluster/job"
+	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// MaxWait is the longest that one request can wait for deliveries. To wait longer, repeat the request.
+const (
+	MaxWait   = 30 * time.Second
+	WaitParam = "wait"
+)
+
+// Settlement is the status of a published event's deliveries.
+type Settlement struct {
+	Settled    bool              `json:"settled" doc:"True if no delivery is pending, and no update about the event's change is due."`
+	Deliveries []status.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, and for each update or digest that carries it. They are limited to those that the API key can access."`
+}
+
+type progressInput struct {
+	ID      string `path:"id" maxLength:"128" doc:"The event's id."`
+	Channel string `query:"channel" doc:"Searches only this channel, or a pattern such as supplier:dashboard:*. Makes old events faster to find."`
+	Wait    string `query:"wait" doc:"A duration such as 10s, at most 30s. Delays the response until all deliveries have finished or the time is up."`
+}
+
+// eventProgress is an event and the status of its deliveries.
+type eventProgress struct {
+	ID       string  `json:"id"`
+	Type     string  `json:"type"`
+	Channels []Place `json:"channels" nullable:"false" doc:"The channels that the event was published on."`
+	Settlement
+}
+
+func (svc *Service) declareProgress(r op.Router) {
+	op.Add(r, "event-progress", "GET /api/events/{id}", svc.eventProgress, op.Needs(access.DeliveriesRead),
+		"Get the delivery status of an event", op.Timeout(MaxWait+op.MaxWork),
+		op.Details("Shows whether each delivery is pending (with its last error and next attempt), delivered or dead-lettered. "+
+			"The status comes from the log. ClickHouse is needed only for older deliveries whose results the log no longer has."))
+}
+
+func (svc *Service) eventProgress(ctx context.Context, in *progressInput) (*eventProgress, error) {
+	wait, err := ParseWait(in.Wait)
+	if err != nil {
+		return nil, err
+	}
+	finding, cancel := context.WithTimeout(ctx, op.MaxWork/2)
+	defer cancel()
+	events, err := svc.cfg.Engine.FindEvent(finding, in.ID, cmp.Or(in.Channel, "**"))
+	c := op.CallerOf(ctx)
+	events = slices.DeleteFunc(events, func(ev *event.Event) bool { return !c.Reaches(ev.Channel) })
+	switch {
+	case errors.Is(err, logops.ErrTooFar):
+		return nil, problem.New(problem.EventUnknown, "event %.140q is not among the most recent events; set the channel parameter to search further back", in.ID)
+	case errors.Is(err, journal.ErrNotFound), err == nil && len(events) == 0:
+		return nil, problem.New(problem.EventUnknown, "there is no event %.140q", in.ID)
+	case err != nil:
+		return nil, err
+	}
+	out := eventProgress{ID: in.ID, Type: events[0].Type}
+	out.Channels = lists.Map(events, func(ev *event.Event) Place { return Place{Channel: ev.Channel, Seq: ev.Seq} })
+	out.Settlement, err = svc.follow(ctx, c, events, wait)
+	return &out, err
+}
+
+// ProgressOf is like follow, for events that were just published. It returns nil if wait is 0. It never fails,
+// because an error would suggest that the publish itself had failed.
+func (svc *Service) ProgressOf(ctx context.Context, who *access.Caller, places []Place, wait time.Duration) *Settlement {
+	if wait == 0 {
+		return nil
+	}
+	events := make([]*event.Event, len(places))
+	var err error
+	for i := 0; i < len(places) && err == nil; i++ {
+		events[i], err = svc.cfg.Log.EventAt(ctx, places[i].Seq)
+	}
+	var p Settlement
+	if err == nil {
+		p, err = svc.follow(ctx, op.Caller{Caller: who}, events, wait)
+	}
+	if err != nil {
+		svc.cfg.Logger.Warn().Err(err).Msg("cannot get the delivery status of a published event; responding with settled=false")
+		return &Settlement{Deliveries: []status.Progress{}}
+	}
+	return &p
+}
+
+// follow returns the status of the events' deliveries that the caller can see. A key that is restricted to some channels also
+// waits for the updates that it cannot see, because they are on none of the product's channels.
+func (svc *Service) follow(ctx context.Context, c op.Caller, events []*event.Event, wait time.Duration) (p Settlement, err error) {
+	all, err := svc.cfg.Engine.Progress(ctx, events, wait, func(integration, channel string) bool {
+		return visible.SeesDelivery(svc.cfg.Registry, c, integration, channel) || c.SomeChannels() && strings.HasPrefix(channel, event.RemindersChannel)
+	})
+	if err != nil {
+		return p, err
+	}
+	p = Settlement{Deliveries: append([]status.Progress{}, all...)}
+	var g job.Group
+	g.SetLimit(visible.RowReaders)
+	for i := range p.Deliveries {
+		g.Go(func() error {
+			svc.completeProgress(ctx, c, &p.Deliveries[i])
+			return nil
+		})
+	}
+	_ = g.Wait() // nothing fails
+	p.Settled = !slices.ContainsFunc(p.Deliveries, func(d status.Progress) bool { return !d.Ended() })
+	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d status.Progress) bool {
+		return !visible.SeesDelivery(svc.cfg.Registry, c, d.Integration, d.Channel)
+	})
+	return p, nil
+}
+
+// completeProgress adds what only ClickHouse or a dead letter says about a delivery, and masks its texts.
+func (svc *Service) completeProgress(ctx context.Context, c op.Caller, d *status.Progress) {
+	if d.Outcome == status.Unknown {
+		svc.recall(ctx, d)
+	}
+	svc.maskTexts(d.Integration, &d.Reason)
+	if d.Hold != nil {
+		svc.maskTexts(d.Integration, &d.Hold.Detail)
+	}
+	if d.Outcome == event.Dead && d.Attempts == 0 {
+		d.Detail = svc.failureDetail(ctx, c, d.Integration, d.ID, d.FinishedAt)
+	}
+	if d.LastError != nil {
+		last := *d.LastError
+		svc.maskTexts(d.Integration, &last.Detail)
+		d.LastError = &last
+	}
+}
+
+// recall fills in the outcome of an old delivery from ClickHouse, if that is available.
+func (svc *Service) recall(ctx context.Context, d *status.Progress) {
+	s := svc.cfg.Analytics()
+	if s == nil {
+		return
+	}
+	rows, _, err := s.Deliveries(ctx, analytics.DeliveryQuery{ID: d.ID, Page: analytics.Page{Limit: 1}})
+	if err != nil || len(rows) == 0 {
+		return // the outcome stays unknown
+	}
+	d.Outcome, d.Reason, d.Attempts, d.FinishedAt = rows[0].Outcome, rows[0].Reason, rows[0].Attempts, rows[0].FinishedAt
+}
+
+func ParseWait(text string) (time.Duration, error) {
+	if text == "" {
+		return 0, nil
+	}
+	wait, err := event.ParseSpan(text)
+	if err != nil || wait < 0 || wait > MaxWait {
+		return 0, problem.New(problem.FieldInvalid, "wait %.60q must be a duration such as 10s, at most %v", text, MaxWait)
+	}
+	return wait, nil
+}
+
+type Place struct {
+	Channel   string `json:"channel"`
+	Seq       uint64 `json:"seq"`
+	Duplicate bool   `json:"duplicate,omitempty" doc:"True if the channel already had an event with this id."`
+}

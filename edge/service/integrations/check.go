@@ -1,0 +1,128 @@
+package integrations
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/mappings"
+)
+
+type checkInput struct {
+	Body struct {
+		Integrations []Integration                      `json:"integrations,omitempty" doc:"Integrations to validate, in the format for PUT."`
+		Secrets      map[string]map[string]event.Secret `json:"secrets,omitempty" doc:"Secrets to validate, by integration id."`
+		Mappings     []mappings.Mapping                 `json:"mappings,omitempty" doc:"Mappings to validate, as if the integrations above were already stored."`
+	}
+}
+
+// refused is an integration or mapping that would be rejected, with the reason.
+type refused struct {
+	Kind   string          `json:"kind" enum:"integration,mapping"`
+	ID     string          `json:"id"`
+	Code   string          `json:"code" doc:"See /api/problems."`
+	Detail string          `json:"detail"`
+	Errors []problem.Field `json:"errors,omitempty"`
+}
+
+type checkReport struct {
+	Refused []refused `json:"refused" nullable:"false" doc:"Empty if everything is valid."`
+}
+
+func (svc *Service) declareCheck(r op.Router) {
+	op.Add(r, "check-configuration", "POST /api/check", svc.checkConfiguration, op.Needs(access.IntegrationsRead, access.MappingsRead),
+		"Validate integrations and mappings", op.ReadOnly, op.MaxBody(16<<20),
+		op.Details("Returns the errors that storing each integration, its secrets and each mapping would produce. Nothing is stored."))
+}
+
+func (svc *Service) checkConfiguration(ctx context.Context, in *checkInput) (*checkReport, error) {
+	out := checkReport{Refused: []refused{}}
+	note := func(kind, id string, err error) {
+		if err != nil {
+			p := op.ProblemOf(err)
+			out.Refused = append(out.Refused, refused{kind, id, p.Code, p.Detail, p.Errors})
+		}
+	}
+	beside := make([]event.Integration, len(in.Body.Integrations))
+	for i := range in.Body.Integrations {
+		wanted := &in.Body.Integrations[i]
+		beside[i] = wanted.event(wanted.ID)
+		note("integration", wanted.ID, svc.checkIntegration(ctx, beside[i], in.Body.Secrets[wanted.ID], in.Body.Mappings))
+	}
+	for i := range in.Body.Mappings {
+		m := in.Body.Mappings[i].Event(in.Body.Mappings[i].ID)
+		note("mapping", m.ID, svc.cfg.Mappings.Check(ctx, m, beside))
+	}
+	return &out, nil
+}
+
+// checkIntegration returns the error that put-integration and set-secrets would return if the mappings in beside were stored.
+func (svc *Service) checkIntegration(ctx context.Context, in event.Integration, secrets map[string]event.Secret, beside []mappings.Mapping) error {
+	c := op.CallerOf(ctx)
+	if err := op.Allow(c.Caller, access.IntegrationsWrite); err != nil {
+		return err
+	}
+	if len(secrets) > 0 {
+		if err := op.Allow(c.Caller, access.SecretsWrite); err != nil {
+			return err
+		}
+	}
+	if err := svc.mayPut(c, in.ID, in.ID, "", new(uint64)); err != nil {
+		return err
+	}
+	if err := svc.admit(c, &in); err != nil {
+		return err
+	}
+	if err := svc.checkSecretsRedirect(c, in.ID, secrets); err != nil {
+		return err
+	}
+	return cmp.Or(svc.cfg.Registry.Check(in, secrets), svc.checkExposure(c, &in, beside))
+}
+
+// mayPut is like checkPut, but also returns an error if the caller cannot store an integration under the id. A
+// restricted caller can only replace one.
+func (svc *Service) mayPut(c op.Caller, id, body, ifMatch string, revision *uint64) error {
+	err := op.CheckPut(id, body, ifMatch, revision)
+	if err == nil && !visible.Reachable(svc.cfg.Registry, c, id) {
+		return visible.NoIntegration(id)
+	}
+	return err
+}
+
+// Checked is the input of [Local.Check].
+type Checked struct {
+	ID       string // an existing integration, or "" for a new one
+	Vendor   string // used only for a new integration
+	Settings json.RawMessage
+	Secrets  map[string]event.Secret // override the stored secrets
+}
+
+// Check returns the missing or invalid settings and secrets, without storing anything. It requires the same
+// scopes as put-integration.
+func (svc *Service) Check(ctx context.Context, in Checked) ([]problem.Field, error) {
+	return op.Run(ctx, svc.cfg.Audit, "put-integration", op.Needs(access.IntegrationsWrite), func(ctx context.Context) ([]problem.Field, error) {
+		if in.ID != "" {
+			e, err := visible.Changeable(ctx, svc.cfg.Registry, in.ID)
+			if err != nil {
+				return nil, err
+			}
+			return connectProblems(e.Check(in.Settings, in.Secrets)), nil
+		}
+		vendor, err := adapter.Lookup(in.Vendor)
+		if err != nil {
+			return nil, problem.New(problem.IntegrationInvalid, "%v", err)
+		}
+		secrets := event.Secrets{}
+		for name, v := range in.Secrets {
+			secrets[name] = []event.Secret{v}
+		}
+		_, err = vendor.Connect(event.Integration{Vendor: in.Vendor, Settings: in.Settings}, secrets)
+		return connectProblems(err), nil
+	})
+}

@@ -1,0 +1,281 @@
+package integrations
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/present"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Integration is the API representation of an integration. A response can be sent back as a request.
+type Integration struct {
+	V             int               `json:"v,omitempty" doc:"The record's format version. Ignored in requests."`
+	ID            string            `json:"id,omitempty" doc:"1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path."`
+	Name          string            `json:"name,omitempty" maxLength:"128"`
+	Vendor        string            `json:"vendor" doc:"See /api/vendors. Cannot be changed."`
+	Category      event.Category    `json:"category,omitempty" doc:"Defaults to the vendor's category. Required if the vendor has none: a built-in category or a name of your own, such as florist, of up to 64 characters from a-z 0-9 and -."`
+	Owner         map[string]string `json:"owner,omitempty" minProperties:"1" doc:"Such as supplierId=42. The integration gets no events whose channel or payload names a different owner."`
+	Everybody     bool              `json:"everybody,omitempty" doc:"True if the integration has no owner and gets all owners' events. A system without an owner must set this; an account for email, SMS, WhatsApp or Slack need not."`
+	Unencrypted   bool              `json:"unencrypted,omitempty" doc:"True if the integration may call a public address without TLS. Without it, such an address is refused unless the integration already has it."`
+	Account       string            `json:"account,omitempty" doc:"The id of another integration with the same vendor, whose settings and secrets this one shares. This integration then sets only to and language."`
+	Settings      json.RawMessage   `json:"settings,omitempty" doc:"An object. See /api/vendors for each vendor's fields."`
+	Channel       string            `json:"channel,omitempty" doc:"The channel that incoming webhooks are published on, such as couple:{coupleId}."`
+	Limits        event.Limits      `json:"limits,omitzero"`
+	Disabled      bool              `json:"disabled,omitempty" doc:"A disabled integration neither sends nor receives. Its deliveries are skipped."`
+	Paused        *event.Pause      `json:"paused,omitempty" doc:"Set while the integration is paused and its deliveries are queued. Omitting it in a request keeps an existing pause."`
+	Revision      uint64            `json:"revision,omitempty" doc:"If set in a request, the request fails unless this is still the stored revision."`
+	Contact       string            `json:"contact,omitempty" doc:"The id of the contact that the integration belongs to; change it there. Ignored in requests."`
+	Problems      []problem.Field   `json:"problems,omitempty" doc:"Missing or invalid settings that prevent the integration from working. Ignored in requests."`
+	Warnings      []problem.Field   `json:"warnings,omitempty" doc:"Settings that work but may not do what you expect. Ignored in requests."`
+	Secrets       []string          `json:"secretNames,omitempty" doc:"The names of the secrets that are set. Omitted from lists and ignored in requests."`
+	OldSecrets    []string          `json:"oldSecrets,omitempty" doc:"The names of rotated secrets whose previous value is still valid. Omitted from lists and ignored in requests."`
+	OldSecretsEnd time.Time         `json:"oldSecretsEnd,omitzero" doc:"When the previous values expire. Omitted if they stay valid until retired. Ignored in requests."`
+
+	InSettings bool `json:"inSettings,omitempty" doc:"True if the settings of the installation or an agency name the integration in accounts. Ignored in requests."`
+
+	ownerName string // from the owner's contact; may be empty
+}
+
+func (svc *Service) View(e *registry.Entry) Integration {
+	in := e.Copy()
+	problems, warnings := diagnose(e)
+	return Integration{
+		V: in.V, ID: in.ID, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
+		Channel: in.Channel, Limits: in.Limits, Unencrypted: in.Unencrypted, Disabled: in.Disabled, Paused: in.Paused, Revision: e.Revision,
+		Problems: problems, Warnings: warnings, Contact: svc.cfg.Contacts.OfIntegration(&in), ownerName: svc.cfg.Contacts.NameOf(in.Owner),
+		InSettings: svc.cfg.Settings.InSettings(&in),
+	}
+}
+
+// event converts the request body to an integration with the given id.
+func (in *Integration) event(id string) event.Integration {
+	return event.Integration{
+		ID: id, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
+		Channel: in.Channel, Limits: in.Limits, Unencrypted: in.Unencrypted, Disabled: in.Disabled, Paused: in.Paused, Revision: in.Revision,
+	}
+}
+
+// viewWithSecretNames is like view, but also lists the secrets' names, which requires decrypting them.
+func (svc *Service) viewWithSecretNames(e *registry.Entry) Integration {
+	in := svc.View(e)
+	in.Secrets, _ = e.SecretNames() // a decryption error is already in Problems
+	in.OldSecrets, in.OldSecretsEnd = e.OldSecrets(), e.Integration.OldSecretsEnd
+	return in
+}
+
+// diagnose returns the problems that stop an integration from working, and any warnings about its settings.
+func diagnose(e *registry.Entry) (problems, warnings []problem.Field) {
+	conn, err := e.Callable()
+	if warner, ok := conn.(contract.Warner); ok && err == nil {
+		for _, w := range warner.Warnings() {
+			warnings = append(warnings, problem.Field{Field: w.Field, Reason: w.Reason})
+		}
+	}
+	if account := e.Integration.Account; account != "" {
+		return withoutAccount(connectProblems(err), account), slices.DeleteFunc(warnings, ofAccount)
+	}
+	for _, to := range e.Plain() {
+		warnings = append(warnings, problem.Field{Field: "settings", Reason: "events are sent to " + to + " without TLS, so anyone on the network path can read them"})
+	}
+	return connectProblems(err), warnings
+}
+
+// ofAccount reports whether a field of an integration that shares an account comes from that account.
+func ofAccount(f problem.Field) bool {
+	return !slices.Contains([]string{"account", "settings.to", "settings.language", "settings.time_zone"}, f.Field)
+}
+
+// withoutAccount replaces the problems of a shared account with a reference to it, because they can quote its
+// settings. The account's own view lists them.
+func withoutAccount(problems []problem.Field, account string) []problem.Field {
+	if !slices.ContainsFunc(problems, ofAccount) {
+		return problems
+	}
+	return append(slices.DeleteFunc(problems, ofAccount), problem.Field{Field: "account", Reason: "the shared account " + account + " has missing or invalid settings; ask its admin to fix them"})
+}
+
+// connectProblems converts an error from connecting an integration to a list of invalid fields.
+func connectProblems(err error) []problem.Field {
+	if err == nil {
+		return nil
+	}
+	if settings, ok := errors.AsType[*contract.SettingsError](err); ok {
+		return op.FieldsOf(settings)
+	}
+	return []problem.Field{{Field: "vendor", Reason: op.ProblemOf(err).Detail}}
+}
+
+type Ref struct {
+	ID string `path:"id" doc:"The integration."`
+}
+
+type PutInput struct {
+	ID      string `path:"id" doc:"The integration."`
+	IfMatch string `header:"If-Match" doc:"The ETag of the version to replace."`
+	Body    Integration
+}
+
+type Filter struct {
+	After    string         `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit    int            `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
+	Vendor   string         `query:"vendor" doc:"Filters by vendor."`
+	Category event.Category `query:"category" doc:"Filters by category."`
+}
+
+func (svc *Service) declareIntegrations(r op.Router) {
+	svc.List = op.Add(r, "list-integrations", "GET /api/integrations", svc.listIntegrations, op.Needs(access.IntegrationsRead),
+		"List integrations")
+	svc.Get = op.Add(r, "get-integration", "GET /api/integrations/{id}", svc.getIntegration, op.Needs(access.IntegrationsRead),
+		"Get an integration", tagged())
+	svc.Create = op.Add(r, "create-integration", "POST /api/integrations", svc.createIntegration, op.Needs(access.IntegrationsWrite),
+		"Create an integration with a generated id", tagged(), op.Responds(http.StatusCreated))
+	svc.Put = op.Add(r, "put-integration", "PUT /api/integrations/{id}", svc.putIntegration, op.Needs(access.IntegrationsWrite),
+		"Create or replace an integration", tagged(),
+		op.Details("Secrets are set in a separate request. Until then, the problems field lists the missing ones. An API key that is bound to an owner "+
+			"can only replace existing integrations here, and must use POST to create one."))
+	svc.Delete = op.AddAction(r, "delete-integration", "DELETE /api/integrations/{id}", svc.deleteIntegration, op.Needs(access.IntegrationsWrite),
+		"Delete an integration and its secrets",
+		op.Details("Its pending deliveries are skipped."))
+}
+
+func (svc *Service) listIntegrations(ctx context.Context, in *Filter) (*op.Page[Integration], error) {
+	c, out := op.CallerOf(ctx), op.Page[Integration]{Items: []Integration{}}
+	for e := range svc.cfg.Registry.IntegrationsAfter(event.Integration{ID: in.After, Vendor: in.Vendor, Category: in.Category, Owner: c.Owner()}, in.Limit+1) {
+		if !c.ManagesIntegration(&e.Integration) {
+			continue
+		}
+		if len(out.Items) == max(in.Limit, 1) {
+			out.Next = out.Items[len(out.Items)-1].ID
+			break
+		}
+		out.Items = append(out.Items, svc.View(e))
+	}
+	return &out, nil
+}
+
+func (svc *Service) getIntegration(ctx context.Context, in *Ref) (*Integration, error) {
+	e, err := visible.Integration(ctx, svc.cfg.Registry, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	return new(svc.viewWithSecretNames(e)), nil
+}
+
+func (svc *Service) putIntegration(ctx context.Context, in *PutInput) (_ *Integration, err error) {
+	defer svc.onIntegration(ctx, "integration.put", in.ID)("", &err)
+	if err := svc.mayPut(op.CallerOf(ctx), in.ID, in.Body.ID, in.IfMatch, &in.Body.Revision); err != nil {
+		return nil, err
+	}
+	return svc.storeIntegration(ctx, in.ID, &in.Body)
+}
+
+func (svc *Service) createIntegration(ctx context.Context, in *op.Body[Integration]) (_ *Integration, err error) {
+	id := op.IDFor(ctx, registry.GeneratedPrefix)
+	if made, err := svc.getIntegration(ctx, &Ref{id}); err == nil { // a form has been submitted twice
+		return made, nil
+	}
+	defer svc.onIntegration(ctx, "integration.put", id)("", &err)
+	if in.Body.ID != "" || in.Body.Revision != 0 {
+		return nil, problem.New(problem.FieldInvalid, "id and revision are assigned by the server; use PUT to choose your own id")
+	}
+	return svc.storeIntegration(ctx, id, &in.Body)
+}
+
+// IDOfForm returns the id of the integration that the caller's form creates; see [op.WithFormToken].
+func IDOfForm(ctx context.Context, token string) string {
+	return op.IDFor(op.WithFormToken(ctx, token), registry.GeneratedPrefix)
+}
+
+func (svc *Service) storeIntegration(ctx context.Context, id string, b *Integration) (*Integration, error) {
+	wanted := b.event(id)
+	if err := svc.admit(op.CallerOf(ctx), &wanted); err != nil {
+		return nil, err
+	}
+	if err := svc.put(ctx, wanted); err != nil {
+		return nil, err
+	}
+	return svc.getIntegration(ctx, &Ref{id})
+}
+
+// admit sets the owner of an integration that the caller wants to store, and checks that the caller may store it.
+func (svc *Service) admit(c op.Caller, in *event.Integration) error {
+	if err := AssignOwner(c, in); err != nil {
+		return err
+	}
+	if in.Account != "" && !visible.Reachable(svc.cfg.Registry, c, in.Account) {
+		return problem.New(problem.IntegrationInvalid, "account: there is no integration %.80q", in.Account)
+	}
+	if c.Agency() != "" && svc.cfg.Contacts.Verified(in) {
+		return problem.New(problem.IntegrationInvalid, "%s is an address that its owner has verified, so only she can change it, in her portal", in.ID)
+	}
+	svc.chargeIntegration(c, in)
+	return cmp.Or(svc.checkCeilings(c, in), svc.checkRedirect(c, *in))
+}
+
+// put stores an integration, and keeps an existing pause unless the request sets one. If the request has no
+// revision, put retries on conflicts.
+func (svc *Service) put(ctx context.Context, in event.Integration) error {
+	asked, pause := in.Revision, in.Paused
+	for {
+		e, exists := svc.cfg.Registry.Lookup(in.ID)
+		switch {
+		case exists && !op.CallerOf(ctx).ManagesIntegration(&e.Integration):
+			return visible.NoIntegration(in.ID)
+		case asked > 0 && (!exists || e.Revision != asked):
+			return problem.New(problem.PreconditionFailed, "the integration %q is not at revision %d", in.ID, asked)
+		case exists:
+			in.Revision = e.Revision
+			if pause == nil {
+				in.Paused = e.Copy().Paused
+			}
+		}
+		if err := svc.checkExposure(op.CallerOf(ctx), &in, nil); err != nil {
+			return err
+		}
+		_, err := svc.cfg.Registry.Put(ctx, in)
+		if !errors.Is(err, registry.ErrConflict) {
+			return err
+		}
+		if asked > 0 {
+			return registry.ErrChanged
+		}
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+	}
+}
+
+func (svc *Service) deleteIntegration(ctx context.Context, in *Ref) error {
+	return svc.control(ctx, "integration.delete", in.ID, op.ConfigWriter(ctx, svc.cfg.Registry).Delete)
+}
+
+func (svc *Service) Match(ctx context.Context, id, ifMatch string) (uint64, error) {
+	e, err := visible.Integration(ctx, svc.cfg.Registry, id)
+	if err != nil {
+		return 0, err
+	}
+	return e.Revision, op.CheckRevision(ifMatch, "integration", e.Revision)
+}
+
+// Title returns an integration's display name. It falls back to the vendor and owner, or to an id that a user
+// chose.
+func (in *Integration) Title() string {
+	return present.IntegrationTitle(new(in.event(in.ID)), in.ownerName)
+}
+
+// OwnerTitle returns the name of an integration's owner, or else the owner's ID in words.
+func (in *Integration) OwnerTitle() string {
+	return cmp.Or(in.ownerName, registry.OwnerWords(in.Owner))
+}

@@ -1,0 +1,160 @@
+package keys
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Invitee describes a person who is to sign in.
+type Invitee struct {
+	Email string            `json:"email" maxLength:"254" doc:"The address that gets the person's sign-in codes."`
+	Name  string            `json:"name" doc:"Shown in the audit log and in a wedding's history: 1 to 64 characters, without a slash."`
+	Role  string            `json:"role" enum:"admin,planner,viewer"`
+	Owner map[string]string `json:"owner,omitempty" minProperties:"1" doc:"Restricts the person to one owner's data, as for an API key. The caller's variables are added."`
+	Quiet bool              `json:"quiet,omitempty" doc:"Sends no invitation, for example because your product signs the person in with links."`
+
+	ChangeRole bool `json:"changeRole,omitempty" doc:"Allows changing the role of a person who is already invited."`
+}
+
+// InvitedPerson is a person who has just been stored.
+type InvitedPerson struct {
+	access.Key
+	NotMailed string `json:"notMailed,omitempty" doc:"Why the invitation could not be sent. The person is stored anyway."`
+}
+
+type signInLink struct {
+	URL       string    `json:"url" doc:"A single-use URL that signs the person in. Append &to=/admin/wedding/ID to open that page."`
+	ExpiresAt time.Time `json:"expiresAt"`
+}
+
+func (svc *Service) declarePeople(r op.Router) {
+	const within = "The person must not have more access than the calling key."
+	svc.People = op.Add(r, "list-people", "GET /api/people", svc.listPeople, op.Needs(access.PeopleWrite), "List the people who can sign in")
+	svc.Invite = op.Add(r, "invite-person", "POST /api/people", svc.invitePerson, op.Needs(access.PeopleWrite), "Invite a person, or change her name or role",
+		op.Details("If the owner already has a person with the address, that person is changed and keeps her id. Another role is a conflict, unless changeRole is set. "+within))
+	svc.RemovePerson = op.AddAction(r, "remove-person", "DELETE /api/people/{id}", svc.removePerson, op.Needs(access.PeopleWrite),
+		"Remove a person, and end her sessions on all nodes", op.Details("Her address is also removed from her owner's plannerEmail and replyTo. "+within))
+	op.Add(r, "create-sign-in-link", "POST /api/people/{id}/sign-in-link", svc.createSignInLink, op.Needs(access.PeopleWrite),
+		"Create a link that signs a person in", op.Responds(http.StatusCreated), op.ReturnsSecret, op.Details("The link works once, on any node, for ten minutes. "+within))
+}
+
+func (svc *Service) listPeople(ctx context.Context, in *op.PageInput) (*op.Page[access.Key], error) {
+	all := slices.DeleteFunc(svc.cfg.Keyring.Keys(op.CallerOf(ctx).Caller), func(k access.Key) bool { return k.Email == "" })
+	slice, next := op.Paginate(all, in.After, in.Limit, func(k access.Key) string { return k.ID })
+	return &op.Page[access.Key]{append([]access.Key{}, slice...), next}, nil
+}
+
+func (svc *Service) invitePerson(ctx context.Context, in *op.Body[Invitee]) (_ *InvitedPerson, err error) {
+	by, out, former := op.CallerOf(ctx), InvitedPerson{}, ""
+	store := svc.cfg.People.Invite
+	if in.Body.ChangeRole {
+		store = svc.cfg.People.Assign
+	}
+	if err = svc.checkAgencyOf(by, in.Body.Owner); err == nil {
+		out.Key, former, err = store(ctx, by.Caller, access.Key{Email: in.Body.Email, Name: in.Body.Name, Role: in.Body.Role, Owner: in.Body.Owner})
+	}
+	if other, ok := errors.AsType[*access.RoleError](err); ok {
+		err = problem.New(problem.Conflict, "%v; to change the role, use the list on the People page, changeRole or --change-role", other)
+	}
+	if err = SessionProblem(err); err == nil && former == access.RoleAdmin && out.Role != former {
+		err = svc.disconnectDemoted(ctx, out.ID)
+	}
+	svc.auditKey(ctx, "person.invite", out.ID, &out.Key, err)
+	if err == nil && !in.Body.Quiet {
+		notes := fmt.Sprintf("You are invited to %s as %s. To sign in, enter this email address at %s/admin/sign-in", cmp.Or(svc.AgencyName(out.Owner), "work on weddings"), out.Role, svc.publicURL())
+		if err := svc.mail(ctx, by.Tenant(), out.Email, event.TypeTeamInvitation, map[string]string{"from": svc.PersonName(by.PersonID()), "notes": notes}); err != nil {
+			out.NotMailed = err.Error()
+		}
+	}
+	return &out, err
+}
+
+// checkAgencyOf returns an error if a person would be bound to an agencyId without belonging to an agency. Only an
+// unrestricted caller learns which agencies exist.
+func (svc *Service) checkAgencyOf(by op.Caller, owner map[string]string) error {
+	for name := range owner {
+		if name != event.AgencyVar && slices.Contains([]string{"agency", "agencyid", "agency_id"}, strings.ToLower(name)) {
+			return &event.FieldError{Field: "owner", Reason: fmt.Sprintf("has the variable %q; an agency's is agencyId", name)}
+		}
+	}
+	id := cmp.Or(by.Owner()[event.AgencyVar], owner[event.AgencyVar])
+	if id == "" {
+		return nil
+	} else if len(owner) > 1 || !by.Plans() {
+		return &event.FieldError{Field: "owner", Reason: "agencyId must be the only variable, and name an agency that the API key has access to"}
+	}
+	_, err := svc.cfg.Settings.Agency(id)
+	return err
+}
+
+// AgencyName returns the name of the agency that an owner is, or "". It checks no permissions.
+func (svc *Service) AgencyName(owner map[string]string) string {
+	agency, _ := svc.cfg.Settings.Agency(owner[event.AgencyVar])
+	return agency.Name
+}
+
+func (svc *Service) createSignInLink(ctx context.Context, in *Ref) (*signInLink, error) {
+	all, err := svc.cfg.People.Link(ctx, op.CallerOf(ctx).Caller, in.ID)
+	if errors.Is(err, access.ErrUnknown) {
+		err = noPerson(in.ID)
+	}
+	e, err := append(all, access.Entrance{})[0], noKey(err, in.ID)
+	svc.auditKey(ctx, "person.link", in.ID, &e.Person, err)
+	return &signInLink{svc.publicURL() + "/admin/enter?person=" + e.Token.Reveal(), svc.cfg.Now().Add(access.LinkAge).UTC()}, err
+}
+
+func (svc *Service) auditKey(ctx context.Context, action, id string, k *access.Key, err error) {
+	svc.cfg.Audit.Record(ctx, op.AuditedOwner(k.Owner, op.CallerOf(ctx).Tenant()), action, id, strings.TrimSpace(k.Name+" "+k.Email+" "+k.Role), err)
+}
+
+func noPerson(id string) error {
+	return problem.New(problem.NotFound, "there is no person with the id %.80q", id)
+}
+
+// PersonName returns a person's name, or "" if she has been removed. It checks no permissions.
+func (svc *Service) PersonName(id string) string {
+	k, _ := svc.cfg.Keyring.Key(access.Everybody(""), id)
+	return k.Name
+}
+
+// publicURL returns the URL with which links in messages begin, or "".
+func (svc *Service) publicURL() string {
+	return cmp.Or(svc.cfg.Settings.Installation().URL, svc.cfg.Weddings.LinkURL())
+}
+
+// MailAccount returns the id of the account that sends invitations and sign-in codes, or "". It is always the
+// installation's: an owner who could read the codes could sign in as anybody.
+func (svc *Service) MailAccount() string {
+	for _, account := range svc.cfg.Contacts.Accounts(svc.cfg.Settings.Installation().Accounts...) {
+		if e, ok := svc.cfg.Registry.Lookup(account.ID); ok && account.Vendor == "email" && len(e.Integration.Owner) == 0 {
+			return account.ID
+		}
+	}
+	return ""
+}
+
+// MailCode sends a sign-in code. It counts toward no owner's budget, because anybody can request one.
+func (svc *Service) MailCode(ctx context.Context, to, code string) error {
+	const notes = "Enter this code on the sign-in page where you requested it. Never give it to anybody. If you did not request it, ignore this message."
+	return svc.mail(ctx, "", to, event.TypeAddressCode, map[string]string{"code": code, "notes": notes})
+}
+
+// mail sends one message, which is not stored.
+func (svc *Service) mail(ctx context.Context, tenant, to, eventType string, fields map[string]string) error {
+	in := event.Integration{ID: "sign-in", Account: svc.MailAccount(), ChargedTo: tenant}
+	if in.Account == "" {
+		return errors.New("there is no mail account; add one in Settings")
+	}
+	return svc.cfg.Integrations.Mail(ctx, in, map[string]string{"to": to, "language": "en"}, eventType, fields) // the pages are in English
+}

@@ -1,0 +1,224 @@
+package mappings
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Mapping is the API representation of a mapping.
+type Mapping struct {
+	V        int               `json:"v,omitempty" doc:"The record's format version. Ignored in requests."`
+	ID       string            `json:"id,omitempty" doc:"1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path."`
+	Name     string            `json:"name,omitempty" maxLength:"128" doc:"A display name."`
+	Title    string            `json:"title,omitempty" doc:"The name, or a generated description if the mapping has none. Ignored in requests."`
+	Pattern  string            `json:"pattern" doc:"The channels to match, such as supplier:dashboard:{supplierId}."`
+	Types    []string          `json:"types,omitempty" minItems:"1" doc:"The event types to match. Default: all."`
+	Targets  []event.Target    `json:"targets" nullable:"false" doc:"Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md."`
+	When     string            `json:"when,omitempty" doc:"A filter expression. The mapping skips events for which it is false. See docs/integrate/mappings.md."`
+	Fields   map[string]string `json:"fields,omitempty" doc:"Expressions that add or replace fields in the delivered payload, by field name."`
+	Shared   bool              `json:"shared,omitempty" doc:"Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel."`
+	Revision uint64            `json:"revision,omitempty" doc:"If set in a request, the request fails unless this is still the stored revision."`
+	Contact  string            `json:"contact,omitempty" doc:"The id of the contact that the mapping belongs to; change it there. Ignored in requests."`
+	Problems []problem.Field   `json:"problems,omitempty" doc:"Parts of the mapping that have no effect: custom categories that no integration has, targets that do not exist or belong to a different owner than the channels, and event types that no target supports. Ignored in requests."`
+}
+
+func (svc *Service) View(m event.Mapping) Mapping {
+	out := Mapping{V: m.V, ID: m.ID, Name: m.Name, Title: svc.mappingTitle(&m), Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Shared: m.Shared, Revision: m.Revision}
+	out.Problems = append(svc.mappingWarnings(&m), lists.Map(svc.cfg.Registry.Unreachable(&m), op.FieldOf)...)
+	out.Contact = svc.cfg.Contacts.OfMapping(&m)
+	return out
+}
+
+// Event converts the request body to a mapping with the given id.
+func (m *Mapping) Event(id string) event.Mapping {
+	return event.Mapping{ID: id, Name: m.Name, Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Shared: m.Shared, Revision: m.Revision}
+}
+
+type Ref struct {
+	ID string `path:"id" doc:"The mapping."`
+}
+
+type PutInput struct {
+	ID      string `path:"id" doc:"The mapping."`
+	IfMatch string `header:"If-Match" doc:"The ETag of the version to replace."`
+	Body    Mapping
+}
+
+// declareMappings serves mappings under two paths. The second, channel-config, is for users who think of a
+// mapping as a channel's notification settings.
+func (svc *Service) declareMappings(r op.Router) {
+	svc.declareMappingsAt(r, "/api/mappings", "mapping", "mappings", "a mapping", "")
+	svc.declareMappingsAt(r, ChannelConfigPath, "channel-config", "channel-configs", "a channel's notifications",
+		"A channel config is another name for the mapping with the same id. Both paths read and write the same data.")
+}
+
+// declareMappingsAt registers the mapping operations under path. one and many are the singular and plural used
+// in operation ids, and noun is used in summaries.
+func (svc *Service) declareMappingsAt(r op.Router, path, one, many, noun, description string) {
+	item, note := path+"/{id}", op.Details(description)
+	svc.List = op.Add(r, "list-"+many, "GET "+path, svc.listMappings, op.Needs(access.MappingsRead), "List "+strings.ReplaceAll(many, "-", " "), note)
+	svc.Get = op.Add(r, "get-"+one, "GET "+item, svc.getMapping, op.Needs(access.MappingsRead), "Get "+noun, tagged(), note)
+	svc.Create = op.Add(r, "create-"+one, "POST "+path, svc.createMapping, op.Needs(access.MappingsWrite), "Create "+noun+" with a generated id", tagged(), note, op.Responds(http.StatusCreated))
+	svc.Put = op.Add(r, "put-"+one, "PUT "+item, svc.putMapping, op.Needs(access.MappingsWrite), "Create or replace "+noun, tagged(),
+		op.Details(strings.TrimSpace(description+" An API key that is bound to an owner can only replace existing mappings here, and must use POST to create one.")))
+	svc.Delete = op.AddAction(r, "delete-"+one, "DELETE "+item, svc.deleteMapping, op.Needs(access.MappingsWrite), "Delete "+noun, note)
+}
+
+func noMapping(id string) error {
+	return problem.New(problem.MappingUnknown, "there is no mapping %.80q", id)
+}
+
+// Visible returns a mapping if it exists and the caller can access it.
+func (svc *Service) Visible(ctx context.Context, id string) (event.Mapping, error) {
+	m, found := svc.cfg.Registry.Mapping(id)
+	if found && svc.mappingProblem(op.CallerOf(ctx), &m) == nil {
+		return m, nil
+	}
+	return event.Mapping{}, noMapping(id)
+}
+
+func (svc *Service) listMappings(ctx context.Context, in *op.PageInput) (*op.Page[Mapping], error) {
+	c := op.CallerOf(ctx)
+	all := slices.DeleteFunc(svc.cfg.Registry.Mappings(), func(m event.Mapping) bool { return svc.mappingProblem(c, &m) != nil })
+	slice, next := op.Paginate(all, in.After, in.Limit, func(m event.Mapping) string { return m.ID })
+	return op.Listed(lists.Map(slice, svc.View), next), nil
+}
+
+func (svc *Service) getMapping(ctx context.Context, in *Ref) (*Mapping, error) {
+	m, err := svc.Visible(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	return new(svc.View(m)), nil
+}
+
+func (svc *Service) putMapping(ctx context.Context, in *PutInput) (_ *Mapping, err error) {
+	defer svc.onMapping(ctx, "mapping.put", in.ID)("", &err)
+	if err := cmp.Or(op.CheckPut(in.ID, in.Body.ID, in.IfMatch, &in.Body.Revision), svc.mayPutMapping(ctx, in.ID)); err != nil {
+		return nil, err
+	}
+	return svc.storeMapping(ctx, in.ID, &in.Body)
+}
+
+// mayPutMapping returns an error if the caller cannot store a mapping under the id.
+func (svc *Service) mayPutMapping(ctx context.Context, id string) error {
+	m, there := svc.cfg.Registry.Mapping(id)
+	c := op.CallerOf(ctx)
+	hidden := there && svc.mappingProblem(c, &m) != nil
+	mayNotCreate := !there && c.Bound()
+	if hidden || mayNotCreate {
+		return noMapping(id)
+	}
+	return svc.checkUnmapping(c, id)
+}
+
+// admitMapping sets the tenant of a mapping, and returns an error if the caller may not use its pattern or targets.
+func (svc *Service) admitMapping(ctx context.Context, m *event.Mapping) error {
+	c := op.CallerOf(ctx)
+	if err := svc.mappingProblem(c, m); err != nil {
+		return err
+	}
+	if visible.HidesAnswers(c, m.Pattern) { // a mapping forwards the events, so it needs the scope that reads them
+		return op.Allow(c.Caller, access.WeddingsRead)
+	}
+	svc.chargeMapping(c, m)
+	return svc.checkTargetChannels(c, m)
+}
+
+func (svc *Service) createMapping(ctx context.Context, in *op.Body[Mapping]) (_ *Mapping, err error) {
+	id := op.IDFor(ctx, mappingIDs)
+	if made, err := svc.getMapping(ctx, &Ref{id}); err == nil { // a form has been submitted twice
+		return made, nil
+	}
+	defer svc.onMapping(ctx, "mapping.put", id)("", &err)
+	if in.Body.ID != "" || in.Body.Revision != 0 {
+		return nil, problem.New(problem.FieldInvalid, "id and revision are assigned by the server; use PUT to choose your own id")
+	}
+	return svc.storeMapping(ctx, id, &in.Body)
+}
+
+// IDOfForm returns the id of the mapping that the caller's form creates; see [op.WithFormToken].
+func IDOfForm(ctx context.Context, token string) string {
+	return op.IDFor(op.WithFormToken(ctx, token), mappingIDs)
+}
+
+func (svc *Service) storeMapping(ctx context.Context, id string, b *Mapping) (*Mapping, error) {
+	wanted := b.Event(id)
+	if err := svc.admitMapping(ctx, &wanted); err != nil {
+		return nil, err
+	}
+	if err := svc.checkMappingNames(&wanted, nil); err != nil {
+		return nil, err
+	}
+	stored, err := svc.cfg.Registry.PutMapping(ctx, wanted)
+	if b.Revision > 0 && errors.Is(err, registry.ErrConflict) {
+		return nil, problem.New(problem.PreconditionFailed, "the mapping %q is not at revision %d", id, b.Revision)
+	} else if err != nil {
+		return nil, err
+	}
+	return new(svc.View(stored)), nil
+}
+
+func (svc *Service) deleteMapping(ctx context.Context, in *Ref) (err error) {
+	defer svc.onMapping(ctx, "mapping.delete", in.ID)("", &err)
+	if _, err := svc.Visible(ctx, in.ID); err != nil {
+		return err
+	}
+	if err := svc.checkUnmapping(op.CallerOf(ctx), in.ID); err != nil {
+		return err
+	}
+	if err = op.ConfigWriter(ctx, svc.cfg.Registry).DeleteMapping(ctx, in.ID); errors.Is(err, registry.ErrNotFound) {
+		return noMapping(in.ID)
+	}
+	return err
+}
+
+// To returns the mappings that name any of some integrations as a target (list-mappings).
+func (svc *Service) To(ctx context.Context, integrations []string) ([]Mapping, error) {
+	wanted := func(t event.Target) bool { return slices.Contains(integrations, t.Integration) }
+	return op.Run(ctx, svc.cfg.Audit, "list-mappings", op.Needs(access.MappingsRead), func(ctx context.Context) (found []Mapping, _ error) {
+		for _, m := range svc.cfg.Registry.MappingsFor(integrations) {
+			if slices.ContainsFunc(m.Targets, wanted) && svc.mappingProblem(op.CallerOf(ctx), &m) == nil {
+				found = append(found, svc.View(m))
+			}
+		}
+		return found, nil
+	})
+}
+
+// Check returns the error that put-mapping would return if the integrations in beside were stored.
+func (svc *Service) Check(ctx context.Context, m event.Mapping, beside []event.Integration) error {
+	c := op.CallerOf(ctx)
+	if err := op.Allow(c.Caller, access.MappingsWrite); err != nil {
+		return err
+	}
+	if err := svc.mayPutMapping(ctx, m.ID); err != nil {
+		return err
+	}
+	if err := svc.admitMapping(ctx, &m); err != nil {
+		return err
+	}
+	return cmp.Or(svc.cfg.Registry.CheckAmong(m, beside), svc.checkMappingNames(&m, beside))
+}
+
+func (svc *Service) Match(ctx context.Context, id, ifMatch string) (uint64, error) {
+	m, err := svc.Visible(ctx, id)
+	return m.Revision, cmp.Or(err, op.CheckRevision(ifMatch, "mapping", m.Revision))
+}
+
+const (
+	OfIntegration     = "/api/integrations/{id}/"
+	ChannelConfigPath = "/api/integrations/channel-config"
+)

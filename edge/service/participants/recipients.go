@@ -1,0 +1,218 @@
+package participants
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/internal/present"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Recipients says who has which of a wedding's facts.
+type Recipients present.Recipients
+
+// PhoneAnswer is an answer that the planner records for a person.
+type PhoneAnswer struct {
+	Comment  string  `json:"comment,omitempty" maxLength:"1000"`
+	Declined bool    `json:"declined,omitempty" doc:"The person cannot make it."`
+	Version  *uint64 `json:"version,omitempty" doc:"The version of the wedding that the call was about. Default: the current version."`
+	Reply    uint64  `json:"reply,omitempty" doc:"The number of the unread reply that has the answer, if it was not given by phone. The person's remarks up to it are marked as read."`
+}
+
+// ChangedFact is an entry in a wedding's history.
+type ChangedFact struct {
+	Fact     string    `json:"fact" doc:"A name such as start or delay. An item of the schedule is item: followed by its id."`
+	Value    string    `json:"value,omitempty" doc:"In words for an item and a delay. Omitted for a whole schedule, and if the fact no longer has a value."`
+	Previous string    `json:"previous,omitempty"`
+	Version  uint64    `json:"version" doc:"The wedding's version after the change."`
+	Source   string    `json:"source"`
+	At       time.Time `json:"at"`
+	Undoable bool      `json:"undoable,omitempty" doc:"A PATCH of the wedding with this version as undo would reverse the whole change."`
+	PersonID string    `json:"personId,omitempty" doc:"Set if a person made the change on the planner's pages."`
+	Person   string    `json:"person,omitempty" doc:"That person's name. Omitted if she has been removed."`
+}
+
+type RowRef struct {
+	ID  string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Row string `path:"row" doc:"The id of the recipient's row. For a participant, it is the participant's id."`
+}
+
+type ConfirmInput struct {
+	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Row  string `path:"row" doc:"The id of the recipient's row. For a participant, it is the participant's id."`
+	Body *PhoneAnswer
+}
+
+func (svc *Service) declareRecipients(r op.Router) {
+	svc.Recipients = op.Add(r, "get-recipients", "GET /api/weddings/{id}/recipients", svc.listRecipients, op.Needs(access.WeddingsRead),
+		"List who has which of a wedding's facts",
+		op.Details("There is a row for each participant, other person and system. A participant's API key sees only that participant's rows, without answers and addresses. A couple's key is refused."))
+	svc.Confirm = op.Add(r, "confirm-recipient", "POST /api/weddings/{id}/recipients/{row}/confirm", svc.confirmRecipient, op.Needs(access.WeddingsWrite),
+		"Record an answer that a person gave by phone or in a reply",
+		op.Details("The response is 412 if a value that the person must confirm has changed since the given version, or if the reply is read or outdated."+op.PlannersOnlyDoc))
+	svc.Ask = op.Add(r, "ask-recipient", "POST /api/weddings/{id}/recipients/{row}/ask", svc.askRecipient, op.Needs(access.WeddingsWrite),
+		"Ask a participant again",
+		op.Details("Sends the current facts now, even if reminders are off. The row can also be a system's or the couple's."+op.PlannersOnlyDoc))
+	svc.NoteTold = op.AddAction(r, "note-told", "POST /api/weddings/{id}/recipients/{row}/told", svc.noteTold, op.Needs(access.WeddingsWrite),
+		"Note that the planner has told a supplier whether she is needed",
+		op.Details("The row of a removed supplier then goes, and a participant's row loses its twin. No message is sent or stopped."+op.PlannersOnlyDoc))
+	svc.PutAddress = op.Add(r, "put-recipient-address", "PUT /api/weddings/{id}/recipients/{row}/address", svc.putAddress, op.Needs(access.WeddingsWrite),
+		"Correct or add a participant's address, and ask again",
+		op.Details("Changes the participant's own integration, or the mapping for the participant's channel, so the address applies to all of their weddings. "+
+			"If the participant has no contact method of that kind, it adds one through an account in portal.accounts."+op.PlannersOnlyDoc))
+	svc.declareRecords(r)
+	svc.History = op.Add(r, "get-wedding-history", "GET /api/weddings/{id}/history", svc.weddingHistory, op.Needs(access.WeddingsRead),
+		"List the latest changes of a wedding's facts, newest first",
+		op.Details("A wedding keeps its last 24 changes of items and delays, and its last 24 of other facts."+op.PlannersOnlyDoc))
+}
+
+func (svc *Service) listRecipients(ctx context.Context, in *op.Wedding) (*Recipients, error) {
+	w, viewer, err := visible.Wedding(ctx, svc.cfg.Weddings, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	c, restricted := op.CallerOf(ctx), op.RequirePlanner(ctx, op.PlannersOnly)
+	if restricted != nil && (!c.Bound() || viewer.Couple() != "") {
+		return nil, restricted
+	}
+	all := Recipients(present.RecipientsOf(svc.cfg.Weddings, w))
+	if restricted == nil {
+		return &all, nil
+	}
+	own := Recipients{Version: all.Version, Items: []messaging.Row{}, Unreviewed: all.Unreviewed}
+	for _, row := range all.Items {
+		p := w.Participants.ParticipantByID(row.Participant)
+		foreign := p == nil || !p.Owner.Includes(viewer)
+		if foreign || row.Integration != "" && !visible.Reachable(svc.cfg.Registry, c, row.Integration) {
+			continue
+		}
+		own.Items = append(own.Items, messaging.Row{
+			ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Participant: row.Participant, Integration: row.Integration,
+			State: row.State, Reason: row.Reason, Delivered: row.Delivered, Missing: row.Missing, Omitted: row.Omitted, Record: row.Record,
+			CallTimes: row.CallTimes,
+		})
+	}
+	return &own, nil
+}
+
+// personRow returns a wedding and one of its rows, which must not be a system's.
+func (svc *Service) personRow(ctx context.Context, id, rowID string) (*wedding.Wedding, messaging.Row, error) {
+	w, row, err := svc.findRow(ctx, id, rowID)
+	if err == nil && row.Kind == tracking.KindSystem {
+		return nil, row, problem.New(problem.FieldInvalid, "row %q is a system, and only people can answer; use a participant's id", rowID)
+	}
+	return w, row, err
+}
+
+// findRow returns a wedding and one of its rows.
+func (svc *Service) findRow(ctx context.Context, id, rowID string) (*wedding.Wedding, messaging.Row, error) {
+	w, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, id, op.PlannersOnly)
+	if err != nil {
+		return nil, messaging.Row{}, err
+	}
+	isParticipant := w.Participants.ParticipantByID(rowID) != nil // an integration may have the same ID
+	for _, row := range svc.cfg.Weddings.Rows(w) {
+		if row.ID == rowID && (!isParticipant || row.Kind == tracking.KindParticipant) {
+			return w, row, nil
+		}
+	}
+	return nil, messaging.Row{}, unknownRow(id, rowID)
+}
+
+func unknownRow(id, row string) error {
+	return problem.New(problem.ParticipantUnknown, "wedding %q has no participant or other recipient %.140q", id, row)
+}
+
+// afterAction returns a row after an action on it, or the problem for the action's error.
+func (svc *Service) afterAction(ctx context.Context, id, rowID string, err error) (*messaging.Row, error) {
+	switch {
+	case errors.Is(err, facts.ErrNotFound):
+		return nil, unknownRow(id, rowID)
+	case errors.Is(err, facts.ErrChanged):
+		return nil, problem.New(problem.PreconditionFailed, "the wedding has changed since that version; check the current facts with the person and confirm again")
+	case errors.Is(err, facts.ErrOver):
+		return nil, problem.New(problem.WeddingOver, "wedding %q has already taken place", id)
+	case errors.Is(err, messaging.ErrUnreachable):
+		return nil, problem.New(problem.ParticipantUnreachable, "participant %q has no working contact method; correct the address, or call and confirm by phone", rowID)
+	case err != nil:
+		return nil, err
+	}
+	_, row, err := svc.personRow(ctx, id, rowID)
+	if row.Kind == tracking.KindSystem {
+		err = nil
+	}
+	return &row, err
+}
+
+func (svc *Service) confirmRecipient(ctx context.Context, in *ConfirmInput) (_ *messaging.Row, err error) {
+	var given PhoneAnswer
+	if in.Body != nil {
+		given = *in.Body
+	}
+	action := "wedding.confirm"
+	if given.Declined {
+		action = "wedding.decline"
+	}
+	how := "by phone"
+	if given.Reply != 0 {
+		how = "in a reply"
+	}
+	defer func() { svc.cfg.Audit.Record(ctx, nil, action, in.ID, fmt.Sprintf("%.128s, %s", in.Row, how), err) }()
+	w, row, err := svc.personRow(ctx, in.ID, in.Row)
+	if err != nil {
+		return nil, err
+	}
+	version := w.Version
+	if given.Version != nil {
+		version = *given.Version
+	}
+	if err := ingest.Sanitize(svc.cfg.Publisher, &given); err != nil {
+		return nil, err
+	}
+	if given.Reply != 0 {
+		return svc.afterAction(ctx, in.ID, in.Row, svc.answerByReply(ctx, w.ID, &row, version, given))
+	}
+	answer := answers.Answer{Declined: given.Declined, Comment: given.Comment, Via: answers.ViaPhone, By: op.CallerOf(ctx).Actor()}
+	return svc.afterAction(ctx, in.ID, in.Row, svc.cfg.Weddings.Answer(ctx, w.ID, row.Person, version, answer))
+}
+
+func (svc *Service) askRecipient(ctx context.Context, in *RowRef) (_ *messaging.Row, err error) {
+	defer func() { svc.cfg.Audit.Record(ctx, nil, "wedding.ask", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
+	w, row, err := svc.findRow(ctx, in.ID, in.Row)
+	if err != nil {
+		return nil, err
+	}
+	return svc.afterAction(ctx, in.ID, in.Row, svc.cfg.Weddings.AskAgain(ctx, w.ID, row.ID))
+}
+
+func (svc *Service) weddingHistory(ctx context.Context, in *op.Wedding) (*op.Page[ChangedFact], error) {
+	w, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, "a wedding's history names every source and booking")
+	if err != nil {
+		return nil, err
+	}
+	items := make([]ChangedFact, 0, len(w.History))
+	undoable := map[uint64]bool{}
+	for _, c := range slices.Backward(w.History) {
+		if c.Fact == facts.Schedule { // only its hash is kept
+			c.Value, c.Previous = "", ""
+		}
+		if _, known := undoable[c.Version]; !known {
+			_, err := w.Editor().Undo(c.Version)
+			undoable[c.Version] = err == nil
+		}
+		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), undoable[c.Version], c.Person, svc.cfg.Keys.PersonName(c.Person)})
+	}
+	return op.Listed(items, ""), nil
+}

@@ -1,0 +1,135 @@
+package reports
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+type LiveInput struct {
+	By      string `query:"by" default:"overall" enum:"overall,vendor,integration" doc:"The dimension to group by."`
+	Key     string `query:"key" doc:"Filters by vendor or integration."`
+	Last    int    `query:"last" default:"60" minimum:"1" maximum:"60" doc:"The number of minutes to cover, including the current one."`
+	Minutes bool   `query:"minutes" doc:"Also returns the counts for each minute. With by=integration, key is required."`
+}
+
+// LiveReport is like the /api/slo report, but built from the nodes' in-memory counts.
+type LiveReport struct {
+	Source string              `json:"source" enum:"live" doc:"The counts come from the nodes' memory. A node's counts are lost when it restarts."`
+	By     analytics.Dimension `json:"by"`
+	Since  time.Time           `json:"since" doc:"The start of the period that the counts cover."`
+	Now    time.Time           `json:"now"`
+	Silent []string            `json:"silent" nullable:"false" doc:"Nodes that did not respond. Their counts are missing."`
+	Pace   *live.Pace          `json:"pace,omitempty" doc:"Throughput over the last one to two minutes. Only with by=overall."`
+	Rows   []LiveRow           `json:"rows" nullable:"false"`
+}
+
+// LiveRow is a row of a [Live] report.
+type LiveRow struct {
+	Key string `json:"key"`
+	liveCounts
+	Success analytics.SLI `json:"success"`
+	Latency analytics.SLI `json:"latency"`
+	Minutes []liveMinute  `json:"minutes,omitempty"`
+}
+
+type liveMinute struct {
+	At time.Time `json:"at"`
+	liveCounts
+}
+
+type liveCounts struct {
+	live.Counts
+	P50 event.Duration `json:"p50" doc:"Median latency of successful deliveries. Percentiles may be up to one sixteenth too high."`
+	P95 event.Duration `json:"p95"`
+	P99 event.Duration `json:"p99"`
+}
+
+func (svc *Service) declareLive(r op.Router) {
+	svc.Live = op.Add(r, "live", "GET /api/live", svc.live, op.Needs(access.DeliveriesRead),
+		"Get live counts for the last hour",
+		op.Details("Does not need ClickHouse. Counts are incomplete after a restart, and a successful replay does not cancel the earlier failure. An API key without access to all owners must use by=integration."))
+}
+
+func (svc *Service) live(ctx context.Context, in *LiveInput) (*LiveReport, error) {
+	q := live.Query{By: analytics.Dimension(in.By), Key: in.Key, Last: in.Last, Series: in.Minutes}
+	if err := q.Validate(); err != nil {
+		return nil, problem.New(problem.FieldInvalid, "%v", err)
+	}
+	if q.By == analytics.ByIntegration && q.Series && q.Key == "" {
+		return nil, problem.New(problem.FieldInvalid, "minutes=true with by=integration requires key; set it to an integration id")
+	}
+	if err := mayGroupBy(ctx, q.By); err != nil {
+		return nil, err
+	}
+	report, silent := svc.cfg.Engine.Live(ctx, q)
+	out := LiveReport{Source: "live", By: q.By, Since: report.Since, Now: svc.cfg.Now().UTC(), Silent: append([]string{}, silent...), Rows: []LiveRow{}}
+	if q.By == analytics.ByOverall {
+		last, _ := svc.cfg.Engine.Live(ctx, live.Query{By: q.By, Last: live.PaceMinutes})
+		out.Pace = new(last.Pace(out.Now))
+	}
+	// Overdue pending deliveries already count as late, even in groups that have no finished deliveries.
+	late := svc.cfg.Engine.Late(ctx, q.By)
+	for key := range late {
+		if (q.Key == "" || q.Key == key) && !slices.ContainsFunc(report.Rows, func(r live.Row) bool { return r.Key == key }) {
+			report.Rows = append(report.Rows, live.Row{Key: key})
+		}
+	}
+	c := op.CallerOf(ctx)
+	for _, r := range report.Rows {
+		if q.By != analytics.ByIntegration || visible.Reachable(svc.cfg.Registry, c, r.Key) {
+			out.Rows = append(out.Rows, liveRowOf(&r, late[r.Key], in.Minutes))
+		}
+	}
+	slices.Sort(out.Silent)
+	return &out, nil
+}
+
+// sloLive builds an SLO report from the nodes' live counts when ClickHouse is unavailable. The report includes why.
+func (svc *Service) sloLive(ctx context.Context, q analytics.SLOQuery, code, why string) (analytics.SLOReport, error) {
+	if (live.Query{By: q.By, Last: 1}).Validate() != nil {
+		return analytics.SLOReport{}, problem.New(code, "%s. Reports by %s need ClickHouse; reports by overall, vendor and integration are available for the last hour", why, q.By)
+	}
+	c, silent := op.CallerOf(ctx), map[string]bool{}
+	report := live.Objectives(q, func(q live.Query) live.Report {
+		counted, missing := svc.cfg.Engine.Live(ctx, q)
+		for _, node := range missing {
+			silent[node] = true
+		}
+		counted.Rows = slices.DeleteFunc(counted.Rows, func(r live.Row) bool {
+			return q.By == analytics.ByIntegration && !visible.Reachable(svc.cfg.Registry, c, r.Key)
+		})
+		return counted
+	})
+	report.Why, report.Silent = why, slices.Sorted(maps.Keys(silent))
+	return report, nil
+}
+
+func liveRowOf(r *live.Row, late uint64, minutes bool) LiveRow {
+	sum := r.Sum()
+	sum.Waiting = late
+	out := LiveRow{Key: r.Key, liveCounts: liveCountsOf(&sum), Success: sum.Success(), Latency: sum.Latency()}
+	if minutes {
+		for i := range r.Minutes {
+			m := &r.Minutes[i]
+			out.Minutes = append(out.Minutes, liveMinute{time.Unix(60*m.At, 0).UTC(), liveCountsOf(&m.Figures)})
+		}
+	}
+	return out
+}
+
+func liveCountsOf(t *live.Figures) liveCounts {
+	q := t.Quantiles(50, 95, 99)
+	counts := t.Counts
+	counts.Tally = t.Outcomes()
+	return liveCounts{counts, event.Duration(q[0]), event.Duration(q[1]), event.Duration(q[2])}
+}
