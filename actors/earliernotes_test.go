@@ -70,7 +70,7 @@ func (c *chasing) deleteWedding(id string) {
 	w, err := c.Weddings().Get(c.t.Context(), id)
 	c.check(err)
 	done := make(chan error, 1)
-	go func() { done <- c.Weddings().Delete(c.t.Context(), w) }()
+	go func() { done <- c.Weddings().Delete(c.t.Context(), w, nil) }()
 	for len(done) == 0 {
 		c.settle()
 	}

@@ -76,7 +76,7 @@ func declined(t *testing.T) (*chasing, string) {
 	c.answer(token, answers.Answer{Declined: true, Comment: "my son is ill", Via: "link"})
 	c.told("c1")
 	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Declined })
-	c.check(c.Weddings().PublishPreflight(t.Context(), "daily", &readiness.Preflight{Weddings: []*readiness.Readiness{
+	c.check(c.Weddings().Checker().Publish(t.Context(), "daily", &readiness.Preflight{Weddings: []*readiness.Readiness{
 		{ID: "c1", Couple: "Anna & Jonas", Problems: []readiness.Finding{
 			{Kind: readiness.FindingDeclined, Subject: "Zoë Okafor", Detail: "Cannot make it (my son is ill)."},
 			{Kind: readiness.FindingDoubleBooked, Subject: "The Band", Detail: "Also works on the wedding of Li & Omar that day."},

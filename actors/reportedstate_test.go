@@ -115,7 +115,7 @@ func TestEachChangeOfAParticipantIsReported(t *testing.T) {
 	c.bookRosa("c1")
 	asking.receives("c1 rosa unconfirmed needed")
 	w, deleted := c.record("c1", func(*wedding.Wedding) bool { return true }), make(chan error, 1)
-	go func() { deleted <- c.Weddings().Delete(t.Context(), w) }()
+	go func() { deleted <- c.Weddings().Delete(t.Context(), w, nil) }()
 	testkit.Eventually(t, "the deletion, which waits for the notices", func() (int, bool) {
 		c.settle()
 		return len(deleted), len(deleted) > 0
@@ -171,7 +171,7 @@ func TestSupplierWithACancelledBookingIsNotChased(t *testing.T) {
 		c.announce(news{channel: "supplier:dashboard:1", kind: kind, payload: `"coupleId":"c1","bookingId":"flowers"`})
 	}
 	findings := func() (kinds []string) {
-		p, err := c.Weddings().Preflight(t.Context(), 7, c.Healths)
+		p, err := c.Weddings().Checker().Check(t.Context(), 7, c.Healths)
 		c.check(err)
 		for _, f := range p.Weddings[0].Problems {
 			kinds = append(kinds, f.Kind)

@@ -175,13 +175,13 @@ func TestListsFollowTheirWeddings(t *testing.T) {
 		t.Errorf("after one change: %+v", u)
 	}
 
-	n.check(n.weddings.Merge(ctx, "a", n.get("b")))
+	n.check(n.weddings.Merge(ctx, "a", nil, n.get("b")))
 	florist.await("a", "c")
 	n.check(n.weddings.Dismiss(ctx, "a", "5", nil))
 	florist.await("c")
 	n.check(n.weddings.Assign(ctx, "c", ""))
 	agency.await()
-	n.check(n.weddings.Delete(ctx, n.get("c")))
+	n.check(n.weddings.Delete(ctx, n.get("c"), nil))
 	florist.await()
 	planner.await("a")
 

@@ -22,7 +22,7 @@ const quickPages = 2
 // The other weddings have only what the index knows, and the dates count only weddings. Cancelled and moved weddings are
 // missing, as are those that began before today, stalled integrations, and double bookings with other pages.
 func (c Checker) Glance(ctx context.Context, days, page, size int) (*readiness.Preflight, error) {
-	now := c.s.Now()
+	now, size := c.s.Now(), max(size, 1)
 	first, last := period(now, days)
 	entries, err := c.s.Index.FindCurrent(ctx, wedding.Query{Agency: c.agency, From: first, To: last, Match: func(e *wedding.Entry) bool {
 		return event.LoadRun(e.ID) == ""

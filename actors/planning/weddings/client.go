@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/actors/planning/preflight"
 	"github.com/wedsync/wedsync/actors/queue/admission"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
@@ -30,6 +31,9 @@ func NewClient(s *keeper.Service, publishers *admission.Publishers) *Client {
 // For returns a Client whose lists, preflights and reviews cover only an agency's weddings, or all if agency is empty.
 // An unsubscription through it applies only to that agency.
 func (c *Client) For(agency string) *Client { return &Client{c.s, c.publishers, agency} }
+
+// Checker returns the checker that finds what the client's weddings need from the planner.
+func (c *Client) Checker() preflight.Checker { return preflight.NewChecker(c.s, c.agency) }
 
 // Assign gives a wedding to an agency; see [wedding.Wedding.Assign]. It creates the wedding if necessary.
 func (c *Client) Assign(ctx context.Context, id, agency string) error {

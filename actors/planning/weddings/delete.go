@@ -20,8 +20,16 @@ const deletionPoll = 50 * time.Millisecond
 
 // Delete removes a wedding after its participants have been told that they no longer work on it. Those whom a possible
 // duplicate needs hear from that duplicate instead. The wedding's events stay in the log.
-func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
+//
+// If version is not nil and the wedding has another one, Delete changes nothing and returns facts.ErrChanged. Otherwise
+// patches wait while the participants are notified.
+func (c *Client) Delete(ctx context.Context, w *wedding.Wedding, version *uint64) (err error) {
 	id := w.Name().String() // its key may be another wedding's ID
+	if version != nil {
+		if err := c.commandAt(ctx, id, version, &keeper.Close{}); err != nil {
+			return err
+		}
+	}
 	if err := c.s.AwaitRouted(ctx, w); err != nil {
 		return err
 	}
@@ -50,15 +58,6 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 			return ctx.Err()
 		}
 	}
-}
-
-// DeleteVersion calls Delete if the wedding has the given version. Otherwise it changes nothing and returns facts.ErrChanged.
-// Notifying the participants takes a moment, during which patches wait.
-func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version uint64) error {
-	if err := c.commandAt(ctx, w.Name().String(), &version, &keeper.Close{}); err != nil {
-		return err
-	}
-	return c.Delete(ctx, w)
 }
 
 // DeletedAt returns when the wedding with a name was recently deleted, other than through the outbox. Otherwise it returns zero.

@@ -11,18 +11,11 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
-// MergeVersion calls Merge if the wedding has the given version. Otherwise it changes nothing and returns facts.ErrChanged.
-func (c *Client) MergeVersion(ctx context.Context, id string, version uint64, duplicate *wedding.Wedding) error {
-	return c.merge(ctx, id, &version, duplicate)
-}
-
 // Merge makes a duplicate a part of a wedding: its ID, participants, answers and links, and the facts that the wedding
 // lacks. It returns an *event.FieldError if the duplicate must stay separate.
-func (c *Client) Merge(ctx context.Context, id string, duplicate *wedding.Wedding) error {
-	return c.merge(ctx, id, nil, duplicate)
-}
-
-func (c *Client) merge(ctx context.Context, id string, version *uint64, duplicate *wedding.Wedding) error {
+//
+// If version is not nil and the wedding has another one, Merge changes nothing and returns facts.ErrChanged.
+func (c *Client) Merge(ctx context.Context, id string, version *uint64, duplicate *wedding.Wedding) error {
 	if err := c.s.AwaitRouted(ctx, duplicate); err != nil {
 		return err
 	}

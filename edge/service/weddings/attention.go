@@ -29,6 +29,6 @@ func (svc *Service) getAttention(ctx context.Context, in *AttentionInput) (*Atte
 	if err := op.RequirePlanner(ctx, op.PlannersOnly); err != nil {
 		return nil, err
 	}
-	found, more, err := visible.Weddings(ctx, svc.cfg.Weddings).Attention(ctx, in.Limit)
+	found, more, err := visible.Weddings(ctx, svc.cfg.Weddings).Checker().Attention(ctx, in.Limit)
 	return &Attention{append([]*readiness.Readiness{}, found...), more}, err
 }

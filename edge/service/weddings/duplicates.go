@@ -89,10 +89,7 @@ func (svc *Service) mergeWedding(ctx context.Context, in *MergeInput) (err error
 	if err := visible.RequireOwnWedding(ctx, duplicate, "open it and merge your own duplicate into it, or ask an admin"); err != nil {
 		return err
 	}
-	if version := op.PreconditionOf(ctx).Revision; version != nil {
-		return svc.cfg.Weddings.MergeVersion(ctx, in.ID, *version, duplicate)
-	}
-	return svc.cfg.Weddings.Merge(ctx, in.ID, duplicate)
+	return svc.cfg.Weddings.Merge(ctx, in.ID, op.PreconditionOf(ctx).Revision, duplicate)
 }
 
 // duplicateOf resolves the ID of a wedding that is to be merged into w. After an interrupted merge it leads to w, and seems ambiguous.
@@ -122,8 +119,5 @@ func (svc *Service) deleteWedding(ctx context.Context, in *DeleteInput) (err err
 			return err
 		}
 	}
-	if version := op.PreconditionOf(ctx).Revision; version != nil {
-		return svc.cfg.Weddings.DeleteVersion(ctx, w, *version)
-	}
-	return svc.cfg.Weddings.Delete(ctx, w)
+	return svc.cfg.Weddings.Delete(ctx, w, op.PreconditionOf(ctx).Revision)
 }

@@ -38,7 +38,7 @@ func (svc *Service) getPreflight(ctx context.Context, in *PreflightInput) (*read
 	if in.Days < 0 || in.Days > readiness.MaxPreflightDays {
 		return nil, problem.New(problem.FieldInvalid, "days %d must be between 0 and %d", in.Days, readiness.MaxPreflightDays)
 	}
-	p, err := visible.Weddings(ctx, svc.cfg.Weddings).Preflight(ctx, in.Days, svc.cfg.Engine.Healths)
+	p, err := visible.Weddings(ctx, svc.cfg.Weddings).Checker().Check(ctx, in.Days, svc.cfg.Engine.Healths)
 	return p, err
 }
 
@@ -52,16 +52,17 @@ func (svc *Service) publishPreflight(ctx context.Context, in *PreflightInput) (_
 	if err := svc.cfg.Publisher.Throttle(op.SenderOf(op.CallerOf(ctx).Caller), 1); err != nil {
 		return nil, err
 	}
-	return &PublishedPreflight{*p, id, visible.Weddings(ctx, svc.cfg.Weddings).PreflightRouted()}, visible.Weddings(ctx, svc.cfg.Weddings).PublishPreflight(ctx, id, p)
+	checker := visible.Weddings(ctx, svc.cfg.Weddings).Checker()
+	return &PublishedPreflight{*p, id, checker.Routed()}, checker.Publish(ctx, id, p)
 }
 
 // Glance approximates [Local.Preflight] for one page of weddings, and [Local.Attention] for up to limit weddings. The preflight is
-// nil if the whole one would not take much longer; see [actors.Weddings.Glance]. It has the same requirements as get-preflight.
+// nil if the whole one would not take much longer; see preflight.Checker.Glance. It has the same requirements as get-preflight.
 func (svc *Service) Glance(ctx context.Context, days, page, size, limit int) (p *readiness.Preflight, needy Attention, err error) {
 	err = op.Plan(ctx, svc.cfg.Audit, func(ctx context.Context) (err error) {
-		weddings := visible.Weddings(ctx, svc.cfg.Weddings)
-		if p, err = weddings.Glance(ctx, days, page, size); p != nil {
-			needy.Items, needy.More, err = weddings.FlaggedAttention(ctx, limit)
+		checker := visible.Weddings(ctx, svc.cfg.Weddings).Checker()
+		if p, err = checker.Glance(ctx, days, page, size); p != nil {
+			needy.Items, needy.More, err = checker.FlaggedAttention(ctx, limit)
 		}
 		return err
 	})
