@@ -373,6 +373,9 @@ func (im *contactImporter) store(ctx context.Context, planned ImportedContact) (
 	case ImportUpdate:
 		c := &planned.contact
 		change := directory.ContactChange{Name: &c.Name, Role: &c.Role, Language: &c.Language, Prefers: &c.Prefers, Addresses: &c.Addresses}
+		if utf8.RuneCountInString(c.Role) > maxContactRole { // an earlier release has stored it, and it stays
+			change.Role = nil
+		}
 		_, err = im.Directory.Change(ctx, directory.ChangeInput{ID: c.ID, IfMatch: op.ETag(c.Revision), Body: change})
 	}
 	if err != nil {

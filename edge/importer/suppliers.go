@@ -155,12 +155,12 @@ func (im *importer) compareSupplier(ctx context.Context, r *ImportedRow, t *rost
 
 // checkNames makes a name or a role that the API refuses a mistake of its row, so that the import stops before it has begun.
 func (im *importer) checkNames(r *ImportedRow, p participants.Participant) {
-	if err := im.Directory.SanitizeNames(&p.Name, &p.Role); err != nil {
-		r.mistake = fmt.Sprintf("the supplier %.40q: %v", p.Name, err)
-	} else if n := utf8.RuneCountInString(p.Name); n > maxContactName {
+	if n := utf8.RuneCountInString(p.Name); n > maxContactName {
 		r.mistake = fmt.Sprintf("the supplier %.40q has a name of %d characters; shorten it to %d", p.Name, n, maxContactName)
 	} else if n := utf8.RuneCountInString(p.Role); n > maxContactRole {
 		r.mistake = fmt.Sprintf("the supplier %.40q has a role of %d characters; shorten it to %d", p.Name, n, maxContactRole)
+	} else if err := im.Directory.SanitizeNames(&p.Name, &p.Role); err != nil { // last, because the limits apply to the given text
+		r.mistake = fmt.Sprintf("the supplier %.40q: %v", p.Name, err)
 	}
 }
 

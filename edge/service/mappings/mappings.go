@@ -59,9 +59,9 @@ type PutInput struct {
 // declareMappings serves mappings under two paths. The second, channel-config, is for users who think of a
 // mapping as a channel's notification settings.
 func (svc *Service) declareMappings(r op.Router) {
-	svc.declareMappingsAt(r, "/api/mappings", "mapping", "mappings", "a mapping", "")
 	svc.declareMappingsAt(r, ChannelConfigPath, "channel-config", "channel-configs", "a channel's notifications",
 		"A channel config is another name for the mapping with the same id. Both paths read and write the same data.")
+	svc.declareMappingsAt(r, "/api/mappings", "mapping", "mappings", "a mapping", "") // last, so that in-process callers get these
 }
 
 // declareMappingsAt registers the mapping operations under path. one and many are the singular and plural used

@@ -29,6 +29,8 @@ type ItemSource struct {
 	File     []byte `json:"file,omitempty" doc:"A CSV or Excel file."`
 	CopyFrom string `json:"copyFrom,omitempty" maxLength:"128" doc:"The id of a wedding. Its items keep their roles and their distance from the ceremony, and lose their places and notes."`
 	Mark     bool   `json:"mark,omitempty" doc:"Keeps every line as an item, and gives each doubtful one a check. Without it, the notes report them, and lines without a time are left out."`
+
+	OwnID bool `json:"-"` // CopyFrom is a wedding's own ID, as on a page, so it cannot mean another wedding
 }
 
 // FilledDraft is a draft to which items have been added.
@@ -44,7 +46,7 @@ const (
 	namesRead    = 30 // in one line
 )
 
-func (svc *Service) addDraftItems(ctx context.Context, in *op.WeddingWith[ItemSource]) (_ *FilledDraft, err error) {
+func (svc *Service) addDraftItems(ctx context.Context, in *op.WeddingWith[ItemSource]) (*FilledDraft, error) {
 	if err := op.RequirePlanner(ctx, weddings.DraftsArePlanners); err != nil {
 		return nil, err
 	}
@@ -52,14 +54,9 @@ func (svc *Service) addDraftItems(ctx context.Context, in *op.WeddingWith[ItemSo
 	if given := slices.DeleteFunc([]int{len(source.Text), len(source.File), len(source.CopyFrom)}, func(n int) bool { return n == 0 }); len(given) != 1 {
 		return nil, problem.New(problem.FieldInvalid, "give exactly one of text, file and copyFrom")
 	}
-	var other *wedding.Wedding
-	if id := source.CopyFrom; id != "" {
-		if err = visible.ResolveWedding(ctx, svc.cfg.Weddings, &id, event.BareID); err == nil {
-			other, _, err = visible.Wedding(ctx, svc.cfg.Weddings, id)
-		}
-		if err != nil {
-			return nil, err
-		}
+	other, err := svc.copiedWedding(ctx, source)
+	if err != nil {
+		return nil, err
 	}
 	var f *draftFiller
 	view, err := svc.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (editing.Draft, error) {
@@ -75,6 +72,24 @@ func (svc *Service) addDraftItems(ctx context.Context, in *op.WeddingWith[ItemSo
 		return nil, err
 	}
 	return &FilledDraft{DraftView: *view, Added: f.added, Updated: f.updated, Notes: f.notes}, nil
+}
+
+// copiedWedding returns the wedding whose items are to be copied, or nil if there is none.
+func (svc *Service) copiedWedding(ctx context.Context, source ItemSource) (*wedding.Wedding, error) {
+	id := source.CopyFrom
+	if id == "" {
+		return nil, nil
+	}
+	if source.OwnID {
+		if w, _, err := visible.FindWedding(ctx, svc.cfg.Weddings, id); err == nil {
+			return w, nil
+		}
+	}
+	if err := visible.ResolveWedding(ctx, svc.cfg.Weddings, &id, event.BareID); err != nil {
+		return nil, err
+	}
+	w, _, err := visible.Wedding(ctx, svc.cfg.Weddings, id)
+	return w, err
 }
 
 // draftFiller adds items to one revision of a draft.

@@ -1,6 +1,7 @@
 package weddings
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"slices"
@@ -49,6 +50,7 @@ func (svc *Service) getWedding(ctx context.Context, in *op.Wedding) (*wedding.Vi
 }
 
 func (svc *Service) findWeddings(ctx context.Context, in *Filter) (*op.Page[FoundWedding], error) {
+	in.Limit = cmp.Or(max(in.Limit, 0), 100) // only a request gets the default from the tag
 	q, err := in.query()
 	if err != nil {
 		return nil, err

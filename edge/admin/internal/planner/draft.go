@@ -207,7 +207,7 @@ func addItems(v *site.Visit, x *weddingView) (*draftState, error) {
 	if err := json.NewDecoder(v.Body).Decode(&source); err != nil {
 		return nil, site.FormProblem(err)
 	}
-	source.Mark = true
+	source.Mark, source.OwnID = true, true
 	filled, err := v.RunSheets.AddDraftItems(v.Context(), op.ForWedding(x.ID, source))
 	if err != nil {
 		return nil, plainProblem(err)
