@@ -29,6 +29,6 @@ var internalLimits = strings.Fields(`
 	email.maxPassages weddings.maxWords replies.maxYesBytes window.maxWindows ws.maxJoin ws.maxReady
 	actors.Config.Buffer actors.Config.BufferBytes
 	core.maxSighted delivery.maxMailIdle delivery.maxMailsPerConnection facts.maxDetails icalendar.maxChanges
-	integration.maxMemory mirror.maxHeldMarks outbox.maxBacklog outbox.maxPurges shard.maxEarlyEvents shard.maxOpenEvents
+	integration.maxMemory mirror.maxBlockedMarks outbox.maxBacklog outbox.maxPurges shard.maxEarlyEvents shard.maxOpenEvents
 	ws.Config.MaxRecoverBytes
 `)

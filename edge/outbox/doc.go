@@ -23,7 +23,7 @@
 //
 // A removal that may be an accident waits for approval. guard.go decides that, from a tally (tally.go) of the removals in the whole
 // table (census.go). Its row is set aside with a list of the removals (waiting.go), and joins each later change of its subject.
-// Held rows also join those changes. A row is held if it would be incomplete without the removal, or if it gives the removed wedding
+// Blocked rows also join those changes. A row is blocked if it would be incomplete without the removal, or if it gives the removed wedding
 // a new key (successor.go).
 //
 // A row that was inserted before an erasure or a deletion does not undo it; see erasure.go.

@@ -32,10 +32,10 @@ func (g *guard) Keep(write int, removal mirror.OutboxRemoval) {
 	g.kept[id] = w
 }
 
-func (g *guard) Hold(write int) {
+func (g *guard) Block(write int) {
 	id := g.rows[write].ID
 	w := g.kept[id]
-	w.held = true
+	w.blocked = true
 	g.kept[id] = w
 }
 

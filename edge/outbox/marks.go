@@ -35,7 +35,7 @@ func (s *session) readSubject(ctx context.Context, subject string) (change, erro
 		return change{}, err
 	}
 	c := change{subject: subject, tables: rows[0].Tables}
-	c.rows = orderHeld(rows)
+	c.rows = orderBlocked(rows)
 	if pending := c.pending(); len(pending) > 0 && pending[0].Quiet && pending[0].Waiting == "" && !c.quiet() {
 		first := *pending[0].Change
 		c.rows = slices.DeleteFunc(pending, func(r row) bool { return *r.Change != first })

@@ -89,7 +89,7 @@ type write struct {
 	Change    id                         `json:"change"`
 	Waiting   json.RawMessage            `json:"waiting"`
 	Approved  bool                       `json:"approved"`
-	HeldAt    *uint64                    `json:"heldAt"`
+	BlockedAt *uint64                    `json:"heldAt"`
 }
 
 func (w write) forAPI() mirror.Write {

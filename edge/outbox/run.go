@@ -149,7 +149,7 @@ func (s *session) checkInvalid(ctx context.Context) error {
 		}
 	}
 	if invalid > waiting {
-		if err := s.table.releaseHeld(ctx); err != nil {
+		if err := s.table.releaseBlocked(ctx); err != nil {
 			return err
 		}
 	}

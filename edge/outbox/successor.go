@@ -16,11 +16,11 @@ import (
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
-// successorPrefix and a key are the reason of the rows that are held because the wedding with that key has only got a new one. They are
+// successorPrefix and a key are the reason of the rows that are blocked because the wedding with that key has only got a new one. They are
 // retried like all marks.
 const successorPrefix = "it waits with the removal of the wedding that it replaces, which has the same couple and start: "
 
-// predecessor returns the former key of the row's wedding, if the row is held for that reason.
+// predecessor returns the former key of the row's wedding, if the row is blocked for that reason.
 func (r row) predecessor() (key string, ok bool) { return strings.CutPrefix(r.Error, successorPrefix) }
 
 // mirror carries out some writes, unless they must wait for the removal of the wedding that they replace.
@@ -33,7 +33,7 @@ func (s *session) mirror(ctx context.Context, writes mirror.Writes) (refusals []
 		return s.cfg.Mirror(ctx, writes)
 	}
 	for i := range writes.List {
-		writes.Guard.Hold(i)
+		writes.Guard.Block(i)
 		refusals = append(refusals, errors.New(successorPrefix+former))
 	}
 	return refusals, nil

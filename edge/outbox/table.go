@@ -181,7 +181,7 @@ type results struct {
 	invalid   rowKeys
 	reasons   []string // one for each invalid row
 	waiting   []string // for each invalid row, the removals that it keeps
-	held      []bool   // for each invalid row, whether it is held
+	blocked   []bool   // for each invalid row, whether it is blocked
 }
 
 func (r results) empty() bool { return len(r.published.seqs)+len(r.invalid.seqs) == 0 }
@@ -195,11 +195,11 @@ func (r *results) setAside(invalid row, reason error, kept wait) {
 	r.invalid.add(invalid)
 	r.reasons = append(r.reasons, text)
 	r.waiting = append(r.waiting, kept.encode())
-	r.held = append(r.held, kept.held)
+	r.blocked = append(r.blocked, kept.blocked)
 }
 
 // settle deletes the published rows and sets the invalid ones aside. An invalid write loses its claim, because it has had no effect.
-// A write that lacks room keeps it, and one that is held keeps its first claim as heldAt.
+// A write that lacks room keeps it, and one that is blocked keeps its first claim as heldAt.
 func (t *table) settle(ctx context.Context, r results) error {
 	if r.empty() {
 		return nil
@@ -216,7 +216,7 @@ func (t *table) settle(ctx context.Context, r results) error {
 					'heldAt', CASE WHEN i.held THEN coalesce(event -> 'heldAt', to_jsonb(log_position)) END)) END
 		FROM unnest($3::bigint[], $4::text[], $5::text[], $6::text[], $7::boolean[]) i(seq, id, reason, waiting, held)
 		WHERE o.seq = i.seq AND o.id::text = i.id`,
-		r.published.seqs, r.published.ids, r.invalid.seqs, r.invalid.ids, r.reasons, r.waiting, r.held)
+		r.published.seqs, r.published.ids, r.invalid.seqs, r.invalid.ids, r.reasons, r.waiting, r.blocked)
 	return err
 }
 

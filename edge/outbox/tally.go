@@ -21,7 +21,7 @@ type sighting struct {
 	Subject     string `json:"subject"` // its hash
 	Transaction string `json:"transaction"`
 	At          int64  `json:"at"` // in Unix microseconds by the database's clock, so that a backlog does not look like a burst
-	// Unstaffed is set for a wedding without suppliers. Those are counted separately, so that a purge of sign-ups holds no booked wedding.
+	// Unstaffed is set for a wedding without suppliers. Those are counted separately, so that a purge of sign-ups delays no booked wedding.
 	Unstaffed bool `json:"unstaffed,omitempty"`
 
 	saved bool // items were deleted and inserted together, as a planner's form does; that counts only within its transaction

@@ -18,7 +18,7 @@ import (
 const (
 	// waitsSQL is the condition for such a row.
 	waitsSQL = `(error IS NOT NULL AND event ->> 'change' IS NOT NULL AND event -> 'waiting' IS NOT NULL)`
-	// listedSQL leaves out the rows that are only held.
+	// listedSQL leaves out the rows that are only blocked.
 	listedSQL = waitsSQL + ` AND event -> 'waiting' <> '[]'`
 	// waitIDSQL identifies the row together with its removals.
 	waitIDSQL = `left(md5(id::text || (event ->> 'waiting')), 12)`
@@ -29,13 +29,13 @@ const (
 // wait is what a row keeps until an approval. It is zero for other rows.
 type wait struct {
 	removals []mirror.OutboxRemoval
-	held     bool // none of the row's own write has taken effect
+	blocked  bool // none of the row's own write has taken effect
 }
 
-// storedRemoval is an entry of a row's list. The list of a row that is only held is empty.
+// storedRemoval is an entry of a row's list. The list of a row that is only blocked is empty.
 type storedRemoval struct {
 	mirror.OutboxRemoval
-	Held bool `json:"held,omitempty"`
+	Blocked bool `json:"held,omitempty"`
 }
 
 func decodeWait(text string) (w wait) {
@@ -43,7 +43,7 @@ func decodeWait(text string) (w wait) {
 	if text == "" || json.Unmarshal([]byte(text), &stored) != nil {
 		return w
 	}
-	w.held = len(stored) == 0 || stored[0].Held
+	w.blocked = len(stored) == 0 || stored[0].Blocked
 	for _, r := range stored {
 		w.removals = append(w.removals, r.OutboxRemoval)
 	}
@@ -51,20 +51,20 @@ func decodeWait(text string) (w wait) {
 }
 
 func (w wait) encode() string {
-	if len(w.removals) == 0 && !w.held {
+	if len(w.removals) == 0 && !w.blocked {
 		return ""
 	}
 	stored := []storedRemoval{}
 	for _, r := range w.removals {
-		stored = append(stored, storedRemoval{r, w.held})
+		stored = append(stored, storedRemoval{r, w.blocked})
 	}
 	text, _ := json.Marshal(stored) // they have only strings and booleans
 	return string(text)
 }
 
-// orderHeld puts the rows of a change in the order of their inserts if any is held, so that no older value replaces a newer one.
-func orderHeld(rows []row) []row {
-	if slices.ContainsFunc(rows, func(r row) bool { return r.wait.held }) {
+// orderBlocked puts the rows of a change in the order of their inserts if any is blocked, so that no older value replaces a newer one.
+func orderBlocked(rows []row) []row {
+	if slices.ContainsFunc(rows, func(r row) bool { return r.wait.blocked }) {
 		slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(a.Seq, b.Seq) })
 	}
 	return rows
@@ -76,9 +76,9 @@ func (t *table) waitingWith(ctx context.Context, change string) ([]row, error) {
 		AND event ->> 'change' IS NOT NULL AND right(event ->> 'change', 32) = right($4::text, 32)`, change)
 }
 
-// releaseHeld makes held rows pending again if no removal of their subject is left. They have not fitted into the change that ended
-// the wait, or the removal's row has been deleted. A subject with a held mark needs no release, because it is retried.
-func (t *table) releaseHeld(ctx context.Context) error {
+// releaseBlocked makes blocked rows pending again if no removal of their subject is left. They have not fitted into the change that ended
+// the wait, or the removal's row has been deleted. A subject with a blocked mark needs no release, because it is retried.
+func (t *table) releaseBlocked(ctx context.Context) error {
 	_, err := query(ctx, t, pgx.RowTo[int64], `
 		UPDATE wedsync.outbox SET error = NULL WHERE `+waitsSQL+` AND right(event ->> 'change', 32) NOT IN (
 			SELECT right(event ->> 'change', 32) FROM wedsync.outbox o WHERE event ->> 'change' IS NOT NULL AND event -> 'waiting' IS NOT NULL
@@ -86,9 +86,9 @@ func (t *table) releaseHeld(ctx context.Context) error {
 	return err
 }
 
-// noteOverflow takes heldAt from the held rows that do not fit into a change. Otherwise its values would count as newer than theirs.
+// noteOverflow takes heldAt from the blocked rows that do not fit into a change. Otherwise its values would count as newer than theirs.
 func (s *session) noteOverflow(ctx context.Context, c change) error {
-	at := slices.IndexFunc(c.rows, func(r row) bool { return r.wait.held })
+	at := slices.IndexFunc(c.rows, func(r row) bool { return r.wait.blocked })
 	if at < 0 {
 		return nil
 	}

@@ -99,7 +99,7 @@ func (s *session) readChange(ctx context.Context, last row) (change, error) {
 	if len(rows) > 0 && !slices.ContainsFunc(rows, row.isMark) {
 		var waiting []row
 		waiting, err = s.table.waitingWith(ctx, *last.Change)
-		rows = orderHeld(append(waiting, rows...))
+		rows = orderBlocked(append(waiting, rows...))
 	}
 	if at := slices.IndexFunc(rows, row.isMark); err == nil && at >= 0 {
 		c, err := s.readSubject(ctx, rows[at].Subject)
@@ -235,8 +235,8 @@ func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[s
 		}
 		given, refusal := w.forAPI(), row.refusal()
 		given.Inserted = row.inserted
-		if row.wait.held {
-			given.Held, given.HeldAt = true, w.HeldAt
+		if row.wait.blocked {
+			given.Blocked, given.BlockedAt = true, w.BlockedAt
 			refusal = ""
 			writes.Quiet = writes.Quiet && row.Quiet
 		}

@@ -89,7 +89,7 @@ func compare(ctx context.Context, env environment, name, text, country string) (
 		return nil, err
 	}
 	all = s.lostTriggers()
-	keys := slices.AppendSeq(slices.Collect(maps.Keys(s.rows)), maps.Keys(s.held))
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(s.rows)), maps.Keys(s.present))
 	slices.SortFunc(keys, rowKey.compare)
 	root := s.root()
 	notStored := s.complete[root.kind] && !s.exists()
@@ -126,7 +126,7 @@ func (s *subject) differences(key rowKey, country string) (all []OutboxDifferenc
 	if row == nil {
 		return s.surplus(key)
 	}
-	isMissing := !s.held[key] && key != rowKey{kindItem, facts.Ceremony}
+	isMissing := !s.present[key] && key != rowKey{kindItem, facts.Ceremony}
 	if isMissing && (key != weddingRow || s.vanished()) {
 		return []OutboxDifference{{Product: "present", Wedsync: "missing", Cause: s.cause(key, presence, encode(true))}}
 	}
@@ -144,7 +144,7 @@ func (s *subject) differences(key rowKey, country string) (all []OutboxDifferenc
 func (s *subject) surplus(key rowKey) []OutboxDifference {
 	d := OutboxDifference{Product: "missing", Wedsync: "present", Cause: causeUnread}
 	switch last := s.lastRead(key); {
-	case !s.held[key], !s.lacks(key), key == rowKey{kindItem, facts.Ceremony}, last == nil && key == s.root():
+	case !s.present[key], !s.lacks(key), key == rowKey{kindItem, facts.Ceremony}, last == nil && key == s.root():
 		return nil
 	case last == nil:
 		d.Cause = causeEdited

@@ -52,8 +52,8 @@ func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
 	steps = v.waiting.leaveOut(v.steps)
 	reasons := make(reasonsByWrite, len(m.List))
 	var problems []string
-	if p.holdsAll(m.Writes, v, steps) {
-		steps, problems = nil, p.hold(m.Writes, v, reasons)
+	if p.blocksAll(m.Writes, v, steps) {
+		steps, problems = nil, p.block(m.Writes, v, reasons)
 	} else {
 		problems = v.keep(m.Writes, reasons)
 	}

@@ -22,7 +22,7 @@ type Fields map[string]json.RawMessage
 
 const jsonNull = "null"
 
-// normalize turns what a table's columns usually hold into what the API takes.
+// normalize turns what a table's columns usually contain into what the API takes.
 func (f Fields) normalize() {
 	for name, raw := range f {
 		switch {

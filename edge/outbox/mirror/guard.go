@@ -7,14 +7,14 @@ import (
 
 // Guard decides which removals of one change wait for approval, and keeps them meanwhile. A write is an index in Writes.List.
 type Guard interface {
-	// Waiting returns the removals that an earlier attempt has left with a write. The rest of that write has taken effect, unless it is held.
+	// Waiting returns the removals that an earlier attempt has left with a write. The rest of that write has taken effect, unless it is blocked.
 	Waiting(write int) []OutboxRemoval
 	// Review returns the removals that must wait, each with its reason. over is set if the wedding has taken place.
 	Review(ctx context.Context, reported, unreported []OutboxRemoval, over bool) ([]OutboxRemoval, error)
 	// Keep leaves a removal with a write, which is then refused.
 	Keep(write int, removal OutboxRemoval)
-	// Hold makes a refused write return with the next change of its subject, with [Write.Held] set.
-	Hold(write int)
+	// Block makes a refused write return with the next change of its subject, with [Write.Blocked] set.
+	Block(write int)
 }
 
 // removalList has removals from one subject.
@@ -64,13 +64,13 @@ func (s *subject) resume(writes Writes, at int) (steps []step) {
 // outstanding returns a step for the part of a write that has yet to take effect, without its waiting removals. It may return none.
 //
 // A removal waits only if wedsync has its subject. If that is missing, it was erased or deleted during the wait, and nothing that has
-// been held may create it again. After an interruption, the writes themselves may have removed it.
+// been blocked may create it again. After an interruption, the writes themselves may have removed it.
 func (s *subject) outstanding(writes Writes, at int) []step {
 	w, waiting := writes.List[at], removalList(writes.waitingAt(at))
-	if len(waiting) > 0 && !w.Held {
+	if len(waiting) > 0 && !w.Blocked {
 		return nil
 	}
-	if w.Held && writes.Interrupted == nil && !s.exists() && len(writes.allWaiting()) > 0 {
+	if w.Blocked && writes.Interrupted == nil && !s.exists() && len(writes.allWaiting()) > 0 {
 		return nil
 	}
 	return waiting.leaveOut([]step{{Write: w, at: at}})
@@ -86,7 +86,7 @@ func dropOverridden(steps []step) []step {
 		if s.resumed == nil {
 			return false
 		}
-		precedes := func(other step) bool { return other.Held && other.at <= s.at }
+		precedes := func(other step) bool { return other.Blocked && other.at <= s.at }
 		return overridden(*s.resumed, slices.DeleteFunc(slices.Clone(steps), precedes))
 	})
 }
@@ -187,7 +187,7 @@ func (p *plan) hideWaiting() {
 
 // impliedRemovals returns the removals of a wedding's parts. They wait with that of the wedding, and are reviewed if it returns.
 func (p *plan) impliedRemovals() (all removalList) {
-	for key := range p.held {
+	for key := range p.present {
 		if p.lacks(key) && p.wasInTables(key) {
 			all = append(all, OutboxRemoval{Action: actionRemove, Kind: key.kind, ID: key.id})
 		}

@@ -21,10 +21,10 @@ type Write struct {
 	Fields    map[string]json.RawMessage
 	// Unchanged has the other fields. They count only if the write has to create what it changes.
 	Unchanged map[string]json.RawMessage
-	// Held is set if none of the write has taken effect, because it waits with a removal.
-	Held bool
-	// HeldAt is the log's position when the write was first held, or nil. Facts that have been stated since keep their values.
-	HeldAt *uint64
+	// Blocked is set if none of the write has taken effect, because it waits with a removal.
+	Blocked bool
+	// BlockedAt is the log's position when the write was first blocked, or nil. Facts that have been stated since keep their values.
+	BlockedAt *uint64
 	// Inserted is when the product made the write.
 	Inserted time.Time
 }
@@ -44,7 +44,7 @@ type Writes struct {
 	// Guard is optional. Without it, no removal waits.
 	Guard Guard
 
-	heldAt map[string]uint64 // the result of heldFacts for the given writes
+	blockedAt map[string]uint64 // the result of blockedFacts for the given writes
 }
 
 // The operations of a Write. Nothing else can be reached.
@@ -93,7 +93,7 @@ func (svc *Service) Apply(ctx context.Context, writes Writes) (refusals []error,
 }
 
 func apply(ctx context.Context, env environment, writes Writes) (refusals []error, err error) {
-	writes.heldAt = writes.heldFacts()
+	writes.blockedAt = writes.blockedFacts()
 	if writes.Reading.Tables != "" {
 		return reconcile(ctx, env, writes)
 	}

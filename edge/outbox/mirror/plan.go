@@ -52,7 +52,7 @@ func (p *plan) derive() {
 			p.deriveRow(key, moves)
 		}
 	}
-	for _, key := range slices.SortedFunc(maps.Keys(p.held), rowKey.compare) {
+	for _, key := range slices.SortedFunc(maps.Keys(p.present), rowKey.compare) {
 		if key != (rowKey{kindItem, facts.Ceremony}) && p.lacks(key) && p.wasInTables(key) {
 			p.remove(key)
 		}
@@ -71,7 +71,7 @@ func (p *plan) forgetAbsent() {
 		return
 	}
 	present := map[string]bool{}
-	for _, key := range slices.AppendSeq(slices.Collect(maps.Keys(p.rows)), maps.Keys(p.held)) {
+	for _, key := range slices.AppendSeq(slices.Collect(maps.Keys(p.rows)), maps.Keys(p.present)) {
 		present[p.sum(key.String())] = true
 	}
 	maps.DeleteFunc(p.next.Rows, func(key string, _ rowState) bool { return !present[key] })
@@ -161,7 +161,7 @@ func (p *plan) judge(key rowKey, name, sum string) string {
 	case last == "":
 		return owed
 	case last.is(owed):
-		if removedByPlanner := !p.held[key] && p.exists() && p.lastRead(key)[presence].is(applied); removedByPlanner && same {
+		if removedByPlanner := !p.present[key] && p.exists() && p.lastRead(key)[presence].is(applied); removedByPlanner && same {
 			return applied
 		}
 		return owed
@@ -179,7 +179,7 @@ func (p *plan) judge(key rowKey, name, sum string) string {
 
 // predatesBaseline reports whether wedsync may have got a row before it was first read, so that the planner may have edited it.
 func (p *plan) predatesBaseline(key rowKey) bool {
-	if key.kind == kindItem && !p.held[key] && p.wedding.Facts[facts.ItemPrefix+key.id] == nil {
+	if key.kind == kindItem && !p.present[key] && p.wedding.Facts[facts.ItemPrefix+key.id] == nil {
 		return false
 	}
 	return !p.base.Kinds[key.kind] && p.exists()

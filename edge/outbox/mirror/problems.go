@@ -14,7 +14,7 @@ import (
 func (r *reconciliation) showProblems(ctx context.Context, reasons []string) error {
 	detail := describe(reasons)
 	r.next.Problem = ""
-	if detail != "" && r.held[weddingRow] {
+	if detail != "" && r.present[weddingRow] {
 		r.next.Problem = r.sum(detail)
 	}
 	waitEnds := detail == "" && len(r.given.allWaiting()) > 0 // the baseline lacks the problem of a function's removal
@@ -28,7 +28,7 @@ func (r *reconciliation) showProblems(ctx context.Context, reasons []string) err
 func describe(reasons []string) string {
 	var own, others []string
 	for _, reason := range slices.Sorted(slices.Values(reasons)) {
-		if strings.HasPrefix(reason, kindWedding+":") || reason == heldReason {
+		if strings.HasPrefix(reason, kindWedding+":") || reason == blockedReason {
 			own = append(own, reason)
 		} else {
 			others = append(others, reason)
@@ -38,7 +38,7 @@ func describe(reasons []string) string {
 }
 
 func (s *subject) setProblem(ctx context.Context, detail string) error {
-	if !s.held[weddingRow] {
+	if !s.present[weddingRow] {
 		return nil
 	}
 	if err := s.env.Weddings.SetOutboxProblem(ctx, s.id, detail); !errors.Is(err, facts.ErrNotFound) {

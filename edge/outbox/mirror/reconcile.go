@@ -18,7 +18,7 @@ type reconciliation struct {
 	lastMark map[rowKey]int // the index in given.List of each row's last mark; the zero key has the last of all
 	reasons  reasonsByWrite
 	problems []string // why removals wait
-	onHold   bool     // none of the steps may take effect
+	blocked  bool     // none of the steps may take effect
 }
 
 // step is a write that is carried out.
@@ -51,8 +51,8 @@ func reconcile(ctx context.Context, env environment, writes Writes) ([]error, er
 	if err != nil {
 		return nil, err
 	}
-	if r.onHold {
-		return r.reasons.refusals(), r.finishHeld(ctx)
+	if r.blocked {
+		return r.reasons.refusals(), r.finishBlocked(ctx)
 	}
 	m := r.mirror()
 	if len(r.steps) > 0 {
@@ -80,10 +80,10 @@ func planGuarded(ctx context.Context, s *subject, writes Writes) (*reconciliatio
 	}
 	s.base = base.clone()
 	second := newReconciliation(s, writes, v.waiting)
-	second.onHold = second.holdsAll(writes, v, second.steps)
-	if second.onHold {
+	second.blocked = second.blocksAll(writes, v, second.steps)
+	if second.blocked {
 		second.next = base
-		second.problems = second.hold(writes, v, second.reasons)
+		second.problems = second.block(writes, v, second.reasons)
 	} else {
 		second.problems = v.keep(writes, second.reasons)
 	}
@@ -220,8 +220,8 @@ func (r *reconciliation) finish(ctx context.Context, m *mirror) error {
 	return r.storeBaseline(ctx, r.next)
 }
 
-// finishHeld shows on the wedding why a change waits. The baseline keeps its rows, so that the next attempt finds the same differences.
-func (r *reconciliation) finishHeld(ctx context.Context) error {
+// finishBlocked shows on the wedding why a change waits. The baseline keeps its rows, so that the next attempt finds the same differences.
+func (r *reconciliation) finishBlocked(ctx context.Context) error {
 	if err := r.showProblems(ctx, slices.Concat(r.faults, r.problems)); err != nil || r.next.Problem == r.base.Problem {
 		return err
 	}

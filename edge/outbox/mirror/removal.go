@@ -120,7 +120,7 @@ func (w Write) Overrides(r OutboxRemoval) bool {
 // loses reports whether wedsync has what a removal takes.
 func (s *subject) loses(r OutboxRemoval) bool {
 	switch {
-	case !s.held[r.row()]:
+	case !s.present[r.row()]:
 		return false
 	case r.Action == actionRemove:
 		return true

@@ -15,7 +15,7 @@ func (s *subject) replacesItems(ctx context.Context, trial *mirror) bool {
 	removed, added := 0, [][]int{} // the writes of each new item
 	for _, n := range trial.combine(setItem, removeItem) {
 		switch key := (rowKey{kindItem, n.id}); {
-		case n.removed && s.held[key]:
+		case n.removed && s.present[key]:
 			removed++
 		case !n.removed && s.isNew(key):
 			added = append(added, n.rows)

@@ -8,7 +8,7 @@
 //	SQL functions ──────────────┘
 //
 // The writes are carried out as one change, without the rows and fields that are invalid, and without the removals that wait for
-// approval (guard.go). If the change would be incomplete without such a removal, all of it waits (hold.go).
+// approval (guard.go). If the change would be incomplete without such a removal, all of it waits (blocked.go).
 package mirror
 
 import (

@@ -24,7 +24,7 @@ type subject struct {
 
 	id      string           // leads to the wedding; empty for a contact
 	wedding *wedding.Wedding // empty if there is none
-	held    map[rowKey]bool  // the rows that wedsync has
+	present map[rowKey]bool  // the rows that wedsync has
 }
 
 // openSubject reads a subject's baseline and wedsync's version. marks has the writes in the outbox.
@@ -98,10 +98,10 @@ func (s *subject) contradicts(w *wedding.Wedding, marks *mirror) bool {
 
 // refresh reads wedsync's version.
 func (s *subject) refresh(ctx context.Context) error {
-	s.wedding, s.held = wedding.New(s.id), map[rowKey]bool{}
+	s.wedding, s.present = wedding.New(s.id), map[rowKey]bool{}
 	if root := s.root(); root.kind == kindContact {
 		if s.contact(root.id).ID != "" {
-			s.held[root] = true
+			s.present[root] = true
 		}
 		return nil
 	}
@@ -111,12 +111,12 @@ func (s *subject) refresh(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	s.wedding, s.held[weddingRow] = w, true
+	s.wedding, s.present[weddingRow] = w, true
 	for _, p := range w.Participants.Active() {
-		s.held[rowKey{kindParticipant, p.ID}] = true
+		s.present[rowKey{kindParticipant, p.ID}] = true
 	}
 	for _, item := range w.RunSheet(nil).Items {
-		s.held[rowKey{kindItem, item.ID}] = true
+		s.present[rowKey{kindItem, item.ID}] = true
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func (s *subject) root() rowKey {
 	return weddingRow
 }
 
-func (s *subject) exists() bool { return s.held[s.root()] }
+func (s *subject) exists() bool { return s.present[s.root()] }
 
 // vanished reports whether the subject was erased, deleted or has expired in wedsync.
 func (s *subject) vanished() bool {

@@ -212,8 +212,8 @@ func (m *mirror) patch(ctx context.Context, change *netChange, items []*netChang
 		if err != nil {
 			return err
 		}
-		maps.DeleteFunc(given, func(name string, _ json.RawMessage) bool { return m.statedSinceHold(w, name) })
-		items := slices.DeleteFunc(slices.Clone(items), func(n *netChange) bool { return m.statedSinceHold(w, facts.ItemPrefix+n.id) })
+		maps.DeleteFunc(given, func(name string, _ json.RawMessage) bool { return m.statedSinceBlocked(w, name) })
+		items := slices.DeleteFunc(slices.Clone(items), func(n *netChange) bool { return m.statedSinceBlocked(w, facts.ItemPrefix+n.id) })
 		moved := w.Moved(given)
 		if e.Changes, err = weddings.ItemChanges(moved, nil, m.givenItems(w, moved, items), true); err != nil {
 			return err

@@ -10,18 +10,18 @@ import (
 )
 
 const (
-	heldReason = "other changes wait too, because they would be incomplete without the removal"
-	// maxHeldMarks limits the rows that a long wait collects. The tables have the values of further marks.
-	maxHeldMarks = 500
+	blockedReason = "other changes wait too, because they would be incomplete without the removal"
+	// maxBlockedMarks limits the rows that a long wait collects. The tables have the values of further marks.
+	maxBlockedMarks = 500
 )
 
-// holdsAll reports whether the rest of a change must wait with its removals. The change that brings a removal waits as a whole.
-// A later change waits if it may replace what is removed. Any write that follows a held one may depend on it, and waits too.
-func (p *plan) holdsAll(writes Writes, v verdict, rest []step) bool {
+// blocksAll reports whether the rest of a change must wait with its removals. The change that brings a removal waits as a whole.
+// A later change waits if it may replace what is removed. Any write that follows a blocked one may depend on it, and waits too.
+func (p *plan) blocksAll(writes Writes, v verdict, rest []step) bool {
 	if len(v.waiting) == 0 || len(rest) == 0 {
 		return false
 	}
-	if slices.ContainsFunc(writes.List, func(w Write) bool { return w.Held }) {
+	if slices.ContainsFunc(writes.List, func(w Write) bool { return w.Blocked }) {
 		return true
 	}
 	earlier := writes.allWaiting()
@@ -41,7 +41,7 @@ func (p *plan) mayReplace(s step) bool {
 }
 
 // isNew reports whether wedsync neither has a row nor has refused it.
-func (s *subject) isNew(key rowKey) bool { return !s.held[key] && s.lastRead(key) == nil }
+func (s *subject) isNew(key rowKey) bool { return !s.present[key] && s.lastRead(key) == nil }
 
 // allWaiting returns the removals that earlier attempts have left with the writes.
 func (w Writes) allWaiting() (all removalList) {
@@ -51,9 +51,9 @@ func (w Writes) allWaiting() (all removalList) {
 	return all
 }
 
-// hold makes a whole change wait, and returns the reasons for the wedding's problem. Its other removals are listed for approval too,
+// block makes a whole change wait, and returns the reasons for the wedding's problem. Its other removals are listed for approval too,
 // because nothing else would remember that they were reported.
-func (p *plan) hold(writes Writes, v verdict, reasons reasonsByWrite) []string {
+func (p *plan) block(writes Writes, v verdict, reasons reasonsByWrite) []string {
 	for _, r := range v.all {
 		if !v.waiting.has(r) {
 			r.Reason = v.waiting[0].Reason
@@ -64,26 +64,26 @@ func (p *plan) hold(writes Writes, v verdict, reasons reasonsByWrite) []string {
 	for i, w := range writes.List {
 		from := writes.Reading.origins[i]
 		rereadable := from.mark != "" && p.complete[w.row().kind]
-		redundant := rereadable && (w.removes() || i >= maxHeldMarks)
+		redundant := rereadable && (w.removes() || i >= maxBlockedMarks)
 		isKeeper := len(reasons[i]) > 0
-		appliedBefore := !w.Held && (from.refusal != "" || len(writes.waitingAt(i)) > 0)
+		appliedBefore := !w.Blocked && (from.refusal != "" || len(writes.waitingAt(i)) > 0)
 		if appliedBefore || redundant && !isKeeper {
 			continue
 		}
-		writes.Guard.Hold(i)
-		reasons[i] = append(reasons[i], heldReason)
+		writes.Guard.Block(i)
+		reasons[i] = append(reasons[i], blockedReason)
 	}
-	return append(problems, heldReason)
+	return append(problems, blockedReason)
 }
 
-// heldFacts returns [Write.HeldAt] for each fact or item whose last write is held. It leaves out the removals, which an approval decides.
-func (w Writes) heldFacts() map[string]uint64 {
+// blockedFacts returns [Write.BlockedAt] for each fact or item whose last write is blocked. It leaves out the removals, which an approval decides.
+func (w Writes) blockedFacts() map[string]uint64 {
 	positions := map[string]uint64{}
 	for _, write := range w.List {
 		for _, name := range write.facts() {
 			delete(positions, name)
-			if write.HeldAt != nil && !write.removes() {
-				positions[name] = *write.HeldAt
+			if write.BlockedAt != nil && !write.removes() {
+				positions[name] = *write.BlockedAt
 			}
 		}
 	}
@@ -106,10 +106,10 @@ func (w Write) facts() []string {
 	return nil
 }
 
-// statedSinceHold reports whether a held value is outdated. That includes the details of an outdated place or start.
-func (m *mirror) statedSinceHold(w *wedding.Wedding, name string) bool {
-	position, held := m.heldAt[name]
-	if !held {
+// statedSinceBlocked reports whether a blocked value is outdated. That includes the details of an outdated place or start.
+func (m *mirror) statedSinceBlocked(w *wedding.Wedding, name string) bool {
+	position, blocked := m.blockedAt[name]
+	if !blocked {
 		return false
 	}
 	isNewer := func(name string) bool { return w.Facts[name].Current().Stamp.Seq > position }
