@@ -28,8 +28,6 @@ type Caller interface {
 	Do(ctx context.Context, call *event.Call) *event.Answer
 }
 
-var _ Caller = (*delivery.Sender)(nil)
-
 // Placement assigns shards to nodes. Its methods may be called concurrently.
 type Placement interface {
 	// Owner returns the name of the node that should own the shard, or "" if no node can.
@@ -52,9 +50,8 @@ type Config struct {
 	Connect    func(ctx context.Context, address string) error
 	Successors func() []string
 
-	// Guard restricts the addresses of the mail servers whose mailboxes are read. The default allows only public ones.
-	Guard *delivery.Guard
-	// Dial, if set, connects to those servers instead, and must apply a guard itself; see [delivery.Sender.Dial].
+	// Dial connects to the mail servers whose mailboxes are read, and must apply a guard; see [delivery.Sender.Dial]. The default
+	// allows only public addresses.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
 	Logger  zerolog.Logger
@@ -104,11 +101,8 @@ func (c Config) WithDefaults() Config {
 	if c.Metrics == nil {
 		c.Metrics = prometheus.NewRegistry()
 	}
-	if c.Guard == nil {
-		c.Guard = delivery.NewGuard(nil)
-	}
 	if c.Dial == nil {
-		c.Dial = (&net.Dialer{ControlContext: c.Guard.Control}).DialContext
+		c.Dial = (&net.Dialer{ControlContext: delivery.NewGuard(nil).Control}).DialContext
 	}
 	if c.Now == nil {
 		c.Now = c.Clock.Now

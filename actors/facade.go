@@ -140,7 +140,7 @@ func (s *System) Live(ctx context.Context, q live.Query) (sum live.Report, silen
 //
 // Test returns routing.ErrUnknown if the integration does not exist, and an *event.OwnerLimitError if its owner has reached
 // a limit. It returns contract.ErrUntestable if there is no sample of that type, the sample cannot be encoded, or the
-// integration publishes to a wedsync channel. If the integration is misconfigured, it returns an error such as an
+// integration publishes to a wedsync channel. If the integration is misconfigured, it returns an error such as a
 // *contract.SettingsError.
 func (s *System) Test(ctx context.Context, id, eventType string) (event.Attempt, error) {
 	return s.oneoff.Test(ctx, id, eventType)

@@ -16,8 +16,6 @@ type LogCaller struct {
 	Next Caller
 }
 
-var _ Caller = LogCaller{}
-
 // Do reports the result of an append as an HTTP status: 201 if the event was appended, 200 if it was a duplicate,
 // 413 if it is too large, and 507 if the log is full. Answer.Err is set if the log did not respond. The event may
 // still have been stored, but a retry within ten minutes is deduplicated.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/metrics/observer"
-	obs "github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
@@ -31,13 +30,13 @@ func (s *System) Actors(ctx context.Context, nodes []string, q observer.ActorQue
 		}
 		lists = append(lists, list)
 	})
-	return obs.Merge(q, lists...)
+	return observer.Merge(q, lists...)
 }
 
 func (s *System) actorsOf(ctx context.Context, node string, q observer.ActorQuery) (list observer.ActorList, err error) {
 	if node == s.cfg.Node {
-		if q.Kind == obs.Job {
-			return obs.ListJobs(node, q, s.cfg.Jobs.List()), nil
+		if q.Kind == observer.Job {
+			return observer.ListJobs(node, q, s.cfg.Jobs.List()), nil
 		}
 		return s.runtime.Observer.List(node, q, s.cfg.Now()), nil
 	}

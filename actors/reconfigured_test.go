@@ -87,7 +87,7 @@ func TestChangeWhileTheNodeIsDownReachesItsWeddings(t *testing.T) {
 		"a deletion": func(c *chasing) { c.check(c.registry.DeleteMapping(c.t.Context(), "mail")) },
 		"a contact's role": func(c *chasing) {
 			florist := &registry.Contact{V: event.Version, Owner: map[string]string{"supplierId": "1"}, Role: "florist"}
-			c.check(c.registry.Contacts.Put(c.t.Context(), florist))
+			c.check(c.registry.Contacts.Commit(c.t.Context(), florist, nil))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

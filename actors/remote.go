@@ -22,8 +22,6 @@ type Peers interface {
 	Handle(kind string, h peers.Handler)
 }
 
-var _ Peers = (*peers.Peers)(nil)
-
 // PeerErrors lists, by code, the errors that must keep their identity when they are returned from another node.
 var PeerErrors = map[string]error{"not_owned": delivery.ErrNoLeaseholder, "no_actor": keeper.ErrNoActor}
 

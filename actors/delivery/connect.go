@@ -43,7 +43,7 @@ func (s *Sender) Connect(ctx context.Context, address string) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.DialTimeout)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	ips, err := s.dialer.Resolver.LookupIPAddr(ctx, host) // LookupHost would ignore a cancellation
 	if err != nil {

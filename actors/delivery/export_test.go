@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/priority"
 )
 
 // MailAddr returns the address of a message's SMTP server.
@@ -28,6 +29,15 @@ func Guests(g *Gate) int {
 
 // Kept reports whether the lanes keep a map.
 func Kept[T any](l *Lanes[T]) bool { return l.lanes != nil }
+
+// Push appends an item of the normal class to the lane of key.
+func (l *Lanes[T]) Push(key string, item T) { l.PushAs(key, item, priority.Normal) }
+
+// InFlight returns the number of items in flight.
+func (l *Lanes[T]) InFlight() int { return l.inFlight }
+
+// Waiting returns the number of items that are not in flight.
+func (l *Lanes[T]) Waiting() int { return l.items - l.inFlight }
 
 // ResolveBy sets the sender's DNS resolver.
 func (s *Sender) ResolveBy(r *net.Resolver) { s.dialer.Resolver = r }

@@ -65,9 +65,6 @@ type laneItem[T any] struct {
 // maxReusedMap is the largest peak size at which an empty map is reused. Larger maps are dropped, as maps never shrink.
 const maxReusedMap = 64
 
-// Push appends an item of the normal class to the lane of key.
-func (l *Lanes[T]) Push(key string, item T) { l.PushAs(key, item, priority.Normal) }
-
 // PushAs appends an item of the given class to the lane of key.
 func (l *Lanes[T]) PushAs(key string, item T, class priority.Class) {
 	l.push(key, &laneItem[T]{item: item, class: class})
@@ -286,12 +283,6 @@ func (l *Lanes[T]) Wake(now time.Time) (at time.Time, ok bool) {
 
 // Len returns the number of items, in flight and waiting.
 func (l *Lanes[T]) Len() int { return l.items }
-
-// InFlight returns the number of items in flight.
-func (l *Lanes[T]) InFlight() int { return l.inFlight }
-
-// Waiting returns the number of items that are not in flight.
-func (l *Lanes[T]) Waiting() int { return l.items - l.inFlight }
 
 // Has reports whether a key has items, in flight or waiting.
 func (l *Lanes[T]) Has(key string) bool { return l.lanes[key] != nil }

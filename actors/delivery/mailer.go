@@ -134,7 +134,7 @@ func mailAnswer(ctx context.Context, err error) *event.Answer {
 
 // dialMail connects through the guard, using implicit TLS if m requests it.
 func (s *Sender) dialMail(ctx context.Context, m *event.Mail) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.DialTimeout)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	socket, err := s.Dial(ctx, "tcp", mailAddr(m))
 	if err != nil || m.TLS != "implicit" {

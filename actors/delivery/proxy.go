@@ -49,7 +49,7 @@ func (s *Sender) Dial(ctx context.Context, network, address string) (net.Conn, e
 	if err := s.checkDestination(ctx, address); err != nil {
 		return nil, err
 	}
-	conn, status, err := s.askProxy(ctx, "CONNECT "+address+" HTTP/1.1\r\nHost: "+address, s.cfg.DialTimeout)
+	conn, status, err := s.askProxy(ctx, "CONNECT "+address+" HTTP/1.1\r\nHost: "+address, dialTimeout)
 	if err != nil || status/100 == 2 {
 		return conn, err
 	}

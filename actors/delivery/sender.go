@@ -25,6 +25,9 @@ const (
 	maxTLSSessions   = 4096     // hosts whose TLS session can be resumed
 )
 
+// dialTimeout applies separately to connecting and to the TLS handshake.
+const dialTimeout = 10 * time.Second
+
 // SenderConfig configures a Sender.
 type SenderConfig struct {
 	Guard          *Guard           // default: public addresses only
@@ -33,7 +36,6 @@ type SenderConfig struct {
 	MaxIdle        int              // idle connections kept in all, a quarter of them for mail; default NodeCalls
 	MaxIdlePerHost int              // idle connections kept per host; default HostCalls
 	IdleTimeout    time.Duration    // how long an idle connection is kept; default 90 s, and at most 10 s for SMTP
-	DialTimeout    time.Duration    // applies separately to connecting and to the TLS handshake; default 10 s
 	CallTimeout    time.Duration    // for a call whose context has no deadline, and for SMTP commands before the message body; default 30 s
 	RootCAs        *x509.CertPool   // default: the system's roots
 	Now            func() time.Time // supplies the date of an email that has none; default time.Now
@@ -55,32 +57,12 @@ func (c SenderConfig) WithDefaults() SenderConfig {
 	c.MaxIdle = cmp.Or(c.MaxIdle, NodeCalls)
 	c.MaxIdlePerHost = cmp.Or(c.MaxIdlePerHost, HostCalls)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, 90*time.Second)
-	c.DialTimeout = cmp.Or(c.DialTimeout, 10*time.Second)
 	c.CallTimeout = cmp.Or(c.CallTimeout, 30*time.Second)
 	c.MailConnections = cmp.Or(c.MailConnections, defaultMailConnections)
 	if c.Now == nil {
 		c.Now = time.Now
 	}
 	return c
-}
-
-// Validate returns an error that names the first invalid field, its value and the valid range.
-func (c SenderConfig) Validate() error {
-	switch {
-	case c.MaxIdle < 0:
-		return fmt.Errorf("sender: maxIdle is %d; it must be at least 1", c.MaxIdle)
-	case c.MaxIdlePerHost < 0:
-		return fmt.Errorf("sender: maxIdlePerHost is %d; it must be at least 1", c.MaxIdlePerHost)
-	case c.MailConnections < 0:
-		return fmt.Errorf("sender: mailConnections is %d; it must be at least 1", c.MailConnections)
-	case c.IdleTimeout < 0:
-		return fmt.Errorf("sender: idleTimeout is %s; it must be greater than 0", c.IdleTimeout)
-	case c.DialTimeout < 0:
-		return fmt.Errorf("sender: dialTimeout is %s; it must be greater than 0", c.DialTimeout)
-	case c.CallTimeout < 0:
-		return fmt.Errorf("sender: callTimeout is %s; it must be greater than 0", c.CallTimeout)
-	}
-	return nil
 }
 
 // Sender makes calls, HTTP and SMTP. Every connection passes the guard, and
@@ -101,7 +83,7 @@ func NewSender(cfg SenderConfig) *Sender {
 	idleMail := max(cfg.MaxIdle/4, 1)
 	s := &Sender{
 		cfg:    cfg,
-		dialer: net.Dialer{Timeout: cfg.DialTimeout, ControlContext: cfg.Guard.Control},
+		dialer: net.Dialer{Timeout: dialTimeout, ControlContext: cfg.Guard.Control},
 		tls:    &tls.Config{RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12, ClientSessionCache: tls.NewLRUClientSessionCache(maxTLSSessions)},
 		mail:   &mailPool{limit: cfg.MailConnections, maxIdle: idleMail, idleFor: min(cfg.IdleTimeout, maxMailIdle), accounts: map[mailLogin]*mailAccount{}},
 
@@ -116,7 +98,7 @@ func (s *Sender) newTransport() *http.Transport {
 		Proxy:                  nil, // the environment's proxy would bypass the guard; see Dial
 		DialContext:            s.dialHTTP,
 		TLSClientConfig:        s.tls.Clone(),
-		TLSHandshakeTimeout:    s.cfg.DialTimeout,
+		TLSHandshakeTimeout:    dialTimeout,
 		ForceAttemptHTTP2:      true, // a custom DialContext disables HTTP/2 by default
 		HTTP2:                  &http.HTTP2Config{SendPingTimeout: 15 * time.Second, PingTimeout: 10 * time.Second},
 		MaxIdleConnsPerHost:    s.cfg.MaxIdlePerHost,

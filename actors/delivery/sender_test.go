@@ -286,20 +286,3 @@ func TestSenderTLS(t *testing.T) {
 	plain := newVendor(t, func(http.ResponseWriter, *http.Request) {}).start()
 	wantReason(t, s.Do(within(t, time.Minute), post(strings.Replace(plain.URL, "http:", "https:", 1), "x")), delivery.ReasonTLS)
 }
-
-func TestSenderConfigValidate(t *testing.T) {
-	t.Parallel()
-	if err := (delivery.SenderConfig{}).WithDefaults().Validate(); err != nil {
-		t.Error(err)
-	}
-	for want, cfg := range map[string]delivery.SenderConfig{
-		"maxIdlePerHost is -1": {MaxIdlePerHost: -1},
-		"idleTimeout is -1s":   {IdleTimeout: -time.Second},
-		"dialTimeout is -1s":   {DialTimeout: -time.Second},
-		"callTimeout is -1s":   {CallTimeout: -time.Second},
-	} {
-		if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got error %v, want one with %q", err, want)
-		}
-	}
-}

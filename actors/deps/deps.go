@@ -1,4 +1,4 @@
-// Package deps has the dependencies that the services under actors/internal share.
+// Package deps has the dependencies that the services under actors share.
 package deps
 
 import (

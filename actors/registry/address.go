@@ -23,7 +23,7 @@ import (
 // keeps its secrets and remembers the old addresses. The vendor is not called, and deliveries stay pending, until
 // the secrets are entered again. Signing secrets are never transmitted, so they remain valid.
 
-// Callable is like Connection, for callers that will contact the vendor. It also returns an *adapter.SettingsError
+// Callable is like Connection, for callers that will contact the vendor. It also returns a *contract.SettingsError
 // if the secrets were entered for a different address, or if TLS is required and the address does not use it.
 func (e *Entry) Callable() (contract.Connection, error) {
 	conn, err := e.Connection()

@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/base32"
 	"fmt"
@@ -100,16 +99,6 @@ func (cs *Contacts) All() []*Contact {
 	defer cs.r.mu.RUnlock()
 	all := slices.Collect(maps.Values(cs.r.index.contacts))
 	return slices.DeleteFunc(all, func(c *Contact) bool { return c.Pending.DeleteContact })
-}
-
-// Put is like [Contacts.Commit], but ignores c.Pending and does not modify c.
-func (cs *Contacts) Put(ctx context.Context, c *Contact) error {
-	return cs.Commit(ctx, c.reconciled(), nil)
-}
-
-// Delete removes a contact's record. It returns ErrNotFound if there is none.
-func (cs *Contacts) Delete(ctx context.Context, id string) error {
-	return cs.r.remove(ctx, contactKey(id))
 }
 
 // decodeContact decodes a change of a contact. It returns nil for a deletion.

@@ -36,8 +36,8 @@ type Entry struct {
 }
 
 // Connection returns the integration's adapter, bound to its settings and secrets. The result is computed on first
-// use and cached. An error means that the integration is misconfigured. It is an *adapter.SettingsError for
-// missing or invalid settings or secrets, an *adapter.UnknownVendorError, or an error that wraps ErrSeal.
+// use and cached. An error means that the integration is misconfigured. It is a *contract.SettingsError for
+// missing or invalid settings or secrets, a *contract.UnknownVendorError, or an error that wraps ErrSeal.
 func (e *Entry) Connection() (contract.Connection, error) { return e.connect() }
 
 // Check returns the error that Connection would return if the settings were replaced and values were added to the

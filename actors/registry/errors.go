@@ -19,8 +19,8 @@ var (
 	ErrClosed = errors.New("the registry is closed")
 )
 
-// InvalidError reports why an integration or mapping was rejected. It wraps the cause: an *adapter.SettingsError
-// for invalid settings or secrets, an *adapter.UnknownVendorError, an *event.ChannelError or a plain error.
+// InvalidError reports why an integration or mapping was rejected. It wraps the cause: a *contract.SettingsError
+// for invalid settings or secrets, a *contract.UnknownVendorError, an *event.ChannelError or a plain error.
 type InvalidError struct {
 	What string // "integration" or "mapping"
 	ID   string // as given; it may itself be invalid
@@ -37,7 +37,7 @@ func (e *InvalidError) Error() string {
 // Unwrap returns the cause.
 func (e *InvalidError) Unwrap() error { return e.Err }
 
-// settingsError returns an *adapter.SettingsError, or nil if there are no problems.
+// settingsError returns a *contract.SettingsError, or nil if there are no problems.
 func settingsError(vendor string, problems []contract.Problem) error {
 	if len(problems) == 0 {
 		return nil

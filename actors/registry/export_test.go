@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -15,4 +16,14 @@ func (r *Registry) Problems() []Problem {
 		return strings.Compare(a.Bucket+"/"+a.Key, b.Bucket+"/"+b.Key)
 	})
 	return all
+}
+
+// Put is like [Contacts.Commit], but ignores c.Pending and does not modify c.
+func (cs *Contacts) Put(ctx context.Context, c *Contact) error {
+	return cs.Commit(ctx, c.reconciled(), nil)
+}
+
+// Delete removes a contact's record, and leaves its integrations.
+func (cs *Contacts) Delete(ctx context.Context, id string) error {
+	return cs.r.remove(ctx, contactKey(id))
 }

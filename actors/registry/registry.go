@@ -50,8 +50,6 @@ type Bucket interface {
 	Watch(ctx context.Context, change func(stream.Change), ready func()) error
 }
 
-var _ Bucket = (*buckets.Bucket)(nil)
-
 // Store holds the buckets that are the registry's source of truth.
 type Store struct {
 	Config  Bucket // integrations and mappings

@@ -85,9 +85,6 @@ func (c *Catalog) Title(eventType string) string { return c.texts["event."+event
 // Label returns the label of a payload field, or "" if it has none.
 func (c *Catalog) Label(field string) string { return c.texts["field."+field] }
 
-// Change returns a text such as "Venue: Orangerie", given the payload field of a fact and its new value.
-func (c *Catalog) Change(field, value string) string { return c.Label(field) + c.Say(": ") + value }
-
 // Date fills in a form with the placeholders {weekday}, {day}, {month}, its abbreviation {mon}, {year}, {time} and {offset}.
 func (c *Catalog) Date(form string, t time.Time) string {
 	day := t.Format("2")

@@ -91,7 +91,7 @@ func TestCatalog(t *testing.T) {
 		{wording.In("de").Say("%d more"), "%d weitere"},
 		{wording.In("de").Say("Cancelled") + ", " + wording.In("de").Say("Cancelled|wedding"), "Storniert, Abgesagt"},
 		{wording.In("en").Say("Cancelled|wedding"), "Cancelled"},
-		{wording.In("de").Change("venue", "Gut Kaden"), "Ort: Gut Kaden"},
+		{wording.In("de").Label("venue"), "Ort"},
 		{wording.In("de").Date("{day}. {mon}", first), "1. Aug."},
 		{wording.In("it").Label("shoeSize") + wording.In("it").Title("cake.ordered"), ""},
 	} {

@@ -36,7 +36,7 @@ func (s *season) addBands(from, to int) {
 			if _, err := s.registry.PutMapping(s.t.Context(), m); err != nil {
 				return err
 			}
-			return s.registry.Contacts.Put(s.t.Context(), &registry.Contact{V: event.Version, Owner: owner, Name: fmt.Sprintf("Band %04d", i), Role: "music"})
+			return s.registry.Contacts.Commit(s.t.Context(), &registry.Contact{V: event.Version, Owner: owner, Name: fmt.Sprintf("Band %04d", i), Role: "music"}, nil)
 		})
 	}
 	must(s.t, g.Wait())
@@ -122,7 +122,7 @@ func TestATeamIsListedWithItsOwnAddress(t *testing.T) {
 		settings := json.RawMessage(fmt.Sprintf(`{"to":%q}`, c.to))
 		_, err := s.registry.Put(t.Context(), event.Integration{V: event.Version, ID: fmt.Sprint("nine", i), Vendor: "email", Account: "post", Owner: c.owner, Settings: settings})
 		must(t, err)
-		must(t, s.registry.Contacts.Put(t.Context(), &registry.Contact{V: event.Version, Owner: c.owner, Name: c.name}))
+		must(t, s.registry.Contacts.Commit(t.Context(), &registry.Contact{V: event.Version, Owner: c.owner, Name: c.name}, nil))
 	}
 	own := s.signedIn(t, s.key(t, access.Key{Name: "nine", Scopes: []access.Scope{access.IntegrationsRead, access.ContactsRead}, Owner: nine}))
 	team := own.get(suppliers + "?q=north+team")

@@ -9,8 +9,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-var _ prometheus.Collector = (*Service)(nil)
-
 var (
 	lateCount      = prometheus.NewDesc("wedsync_deliveries_late", "Pending deliveries that have already missed the latency objective, by vendor.", []string{"vendor"}, nil)
 	stateCount     = prometheus.NewDesc("wedsync_integrations", "Active integrations on this node, by vendor and state.", []string{"vendor", "state"}, nil)

@@ -21,8 +21,6 @@ type Outcomes struct {
 	Healths func(ctx context.Context, ids []string) []event.Health // omits deleted integrations
 }
 
-var _ alerts.Outcomes = Outcomes{}
-
 // Mark implements alerts.Outcomes.
 func (o Outcomes) Mark(ctx context.Context) (uint64, error) { return o.Dead.NewestDead(ctx) }
 

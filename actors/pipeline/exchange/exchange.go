@@ -43,8 +43,7 @@ type Service struct {
 // it is now, and values identifies that state. retry means that the delivery has had an earlier attempt.
 func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) (_ contract.Connection, values string) {
 	if writer := s.Records.Prepare(ctx, conn, d, retry); writer != nil {
-		values = writer.Values()
-		return writer, values
+		return writer, writer.Values()
 	}
 	return conn, ""
 }

@@ -21,8 +21,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 )
 
-var _ scheduled.Joiner = (*Composer)(nil)
-
 // maxEvents limits the events in one message, so that they all fit in the reference that a bounce quotes.
 const maxEvents = 34
 

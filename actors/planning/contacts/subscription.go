@@ -96,26 +96,17 @@ type Claim struct {
 	Account, Address, Language, TimeZone string
 }
 
-// Draft returns the integration that [Service.Verify] would store, so that a code can be sent through it.
+// Draft returns the integration that [Service.Confirm] would store, so that a code can be sent through it.
 func (s *Service) Draft(by Editor, owner map[string]string, c Claim) (*registry.Entry, error) {
 	in, err := s.load(by, owner).claim(c)
 	return s.registry.Draft(in), err
 }
 
-// Verify stores an address whose owner has entered the code that was sent there, and makes it reachable again. It
-// returns the address's integration, which gets no events until [Service.Subscribe] is called.
-func (s *Service) Verify(ctx context.Context, by Editor, owner map[string]string, c Claim) (id string, err error) {
-	return s.verify(ctx, by, owner, c, func(*transaction, *event.Integration) {})
-}
-
-// Confirm is [Service.Verify] and [Service.Subscribe] in one write.
+// Confirm stores an address whose owner has entered the code that was sent there, and makes it reachable again. The same
+// write subscribes it as [Service.Subscribe] does. It returns the address's integration.
 func (s *Service) Confirm(ctx context.Context, by Editor, owner map[string]string, c Claim, patterns []string, w Preferences) (id string, err error) {
-	return s.verify(ctx, by, owner, c, func(tx *transaction, in *event.Integration) { tx.subscribe(in, patterns, w) })
-}
-
-func (s *Service) verify(ctx context.Context, by Editor, owner map[string]string, c Claim, then func(*transaction, *event.Integration)) (string, error) {
 	var in event.Integration
-	err := s.update(ctx, by, owner, func(tx *transaction) (err error) {
+	err = s.update(ctx, by, owner, func(tx *transaction) (err error) {
 		if in, err = tx.claim(c); err != nil {
 			return err
 		}
@@ -127,7 +118,7 @@ func (s *Service) verify(ctx context.Context, by Editor, owner map[string]string
 			tx.after.TimeZone = cmp.Or(c.TimeZone, tx.after.TimeZone)
 		}
 		tx.putIntegration(&in)
-		then(tx, &in)
+		tx.subscribe(&in, patterns, w)
 		return nil
 	})
 	if err != nil || s.weddings == nil {

@@ -6,8 +6,6 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
-var _ prometheus.Collector = (*BacklogMeter)(nil)
-
 var (
 	behindDesc     = prometheus.NewDesc("wedsync_behind", "1 while this node is behind and that is an incident, by what limits it.", []string{"limit"}, nil)
 	lagDesc        = prometheus.NewDesc("wedsync_backlog_lag_seconds", "Age of the oldest event or delivery that waits for wedsync's own limits on this node. The backlog metrics are 0 while none is late.", nil, nil)

@@ -37,7 +37,6 @@ type Declaration struct {
 
 	// People are told about the changes of a fact that has a label.
 	Label   map[string]string // by language
-	Change  map[string]string // unused, because a message shows the label and the value
 	Details bool              // suppliers' pages list it among the wedding's details
 }
 

@@ -31,7 +31,7 @@ func (ms *Messenger) Route(dir reach.Directory, to []tracking.Address, owner fac
 	}
 	for _, a := range to {
 		r := ms.Recipients.PersonAt(a, owner)
-		verdict.Content, _ = ms.Tracker.RoutedContent(r, s, s.Content(ms.Snapshot.Key()))
+		verdict.Content = ms.Tracker.RoutedContent(r, s, s.Content(ms.Snapshot.Key()))
 		cp := ms.newComparison(dir, r, verdict.Content.Facts)
 		cp.routing = true
 		cp.compare(now)

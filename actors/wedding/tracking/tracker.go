@@ -115,16 +115,16 @@ func (tr *Tracker) ContentOf(r *Recipient, names []string) event.Content {
 }
 
 // RoutedContent adds a person's items to a statement's content, if it has the schedule or has moved them with the ceremony.
-func (tr *Tracker) RoutedContent(r *Recipient, s *facts.Statement, c event.Content) (_ event.Content, listed bool) {
+func (tr *Tracker) RoutedContent(r *Recipient, s *facts.Statement, c event.Content) event.Content {
 	if !r.Personal || tr.Snapshot.Sheets == nil {
-		return c, false
+		return c
 	}
 	lacks := r.Delivered[facts.Schedule].Value != tr.Snapshot.ScheduleFor(tr.PersonKey(r))
 	movesItems := tr.Snapshot.Itemized() && facts.States(s, facts.Start) && !s.Keep
 	if facts.States(s, facts.Schedule) || movesItems && lacks {
-		return tr.withSheet(r, c), true
+		return tr.withSheet(r, c)
 	}
-	return c, false
+	return c
 }
 
 // Personalize returns what a delivery says to a recipient if it was composed without the wedding. A person who has had the whole list
