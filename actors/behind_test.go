@@ -13,8 +13,10 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/progress"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -31,8 +33,14 @@ func (n *node) finder(logTrouble string) *incidents.Finder {
 		Troubles: func(context.Context) map[string]map[string]string {
 			return map[string]map[string]string{"n1": {"log": logTrouble}}
 		},
-		Filling: func(context.Context) []alerts.Filling { return nil },
-		Began:   func(context.Context) (map[string]time.Time, error) { return nil, nil },
+		Filling:      func(context.Context) []alerts.Filling { return nil },
+		Began:        func(context.Context) (map[string]time.Time, error) { return nil, nil },
+		Writes:       func() bool { return true },
+		FindWeddings: func(context.Context, wedding.Query) ([]*wedding.Entry, error) { return nil, nil },
+		Ignored:      func(context.Context, time.Time) alerts.IgnoredEvents { return alerts.IgnoredEvents{} },
+		Backlog:      func(context.Context) (progress.Backlog, error) { return progress.Backlog{}, nil },
+		Unreviewed:   func(context.Context) (alerts.Unreviewed, error) { return alerts.Unreviewed{}, nil },
+		Wedding:      func(string) *wedding.Entry { return nil },
 	})
 }
 

@@ -32,10 +32,6 @@ type (
 	}
 	// Members lists the cluster's nodes.
 	Members interface{ View() *cluster.View }
-	// Integrations looks up integrations. [*registry.Registry] implements it.
-	Integrations interface {
-		Lookup(id string) (*registry.Entry, bool)
-	}
 	// Engine reports the health of integrations, and what accounts with a daily ceiling have spent.
 	Engine interface {
 		// NotableHealths includes at least the integrations that need attention, and HealthsOf those with the given IDs.
@@ -49,28 +45,28 @@ type (
 type Config struct {
 	Log          Log
 	Members      Members
-	Integrations Integrations
+	Integrations *registry.Registry
 	Engine       Engine
 	Node         string // this node's name; optional
-	// Writes reports whether a write to the log has succeeded recently, on any node. Optional.
+	// Writes reports whether a write to the log has succeeded recently, on any node.
 	Writes func() bool
-	// Wedding returns a wedding's index entry, or nil. Optional.
+	// Wedding returns a wedding's index entry, or nil.
 	Wedding func(id string) *wedding.Entry
-	// FindWeddings searches the index of weddings. Optional.
+	// FindWeddings searches the index of weddings.
 	FindWeddings func(context.Context, wedding.Query) ([]*wedding.Entry, error)
-	// Setup is checked for missing settings and owners. Optional; it needs FindWeddings.
+	// Setup is checked for missing settings and owners. It may be nil.
 	Setup *registry.Registry
-	// Ignored returns the events that an upgrade has stopped from changing weddings. began is zero until their incident is recorded. Optional.
+	// Ignored returns the events that an upgrade has stopped from changing weddings. began is zero until their incident is recorded.
 	Ignored func(ctx context.Context, began time.Time) alerts.IgnoredEvents
 	// Troubles returns why components are unhealthy, by node and component.
 	Troubles func(ctx context.Context) map[string]map[string]string
 	// Filling returns the parts of the log that are nearly full.
 	Filling func(ctx context.Context) []alerts.Filling
-	// Backlog returns the events that their weddings lack. Optional.
+	// Backlog returns the events that their weddings lack.
 	Backlog func(ctx context.Context) (progress.Backlog, error)
-	// Unreviewed counts the weddings and deliveries that wait for a review after a restore. Optional.
+	// Unreviewed counts the weddings and deliveries that wait for a review after a restore.
 	Unreviewed func(context.Context) (alerts.Unreviewed, error)
-	// Delays returns the work that wedsync's own limits make late. Optional.
+	// Delays returns the work that wedsync's own limits make late.
 	Delays func() []alerts.Delay
 	// Began returns the start time of each incident, by ID, as given in its alert.
 	Began func(ctx context.Context) (map[string]time.Time, error)
@@ -91,12 +87,6 @@ type Finder struct {
 
 // New returns a Finder.
 func New(cfg Config) *Finder {
-	if cfg.Wedding == nil {
-		cfg.Wedding = func(string) *wedding.Entry { return nil }
-	}
-	if cfg.Writes == nil {
-		cfg.Writes = func() bool { return true }
-	}
 	return &Finder{cfg: cfg, failureTimes: failureTimes{since: map[string]time.Time{}}}
 }
 

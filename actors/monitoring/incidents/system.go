@@ -42,9 +42,7 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	})
 	nodes, err := x.cfg.Log.CoreNodes(ctx)
 	_ = asking.Wait() // the goroutine returns no error
-	if x.cfg.Delays != nil {
-		f.Delays = x.cfg.Delays()
-	}
+	f.Delays = x.cfg.Delays()
 	view := x.cfg.Members.View()
 	f.Gone = unfit(view)
 	copies, whole, away := 0, 0, 0
@@ -73,9 +71,7 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		x.addUnapplied(ctx, f)
 		x.addLoops(ctx, f)
 		x.addMissingSettings(ctx, f)
-		if x.cfg.Ignored != nil {
-			f.Ignored = x.cfg.Ignored(ctx, f.Began[alerts.IgnoredEventsID])
-		}
+		f.Ignored = x.cfg.Ignored(ctx, f.Began[alerts.IgnoredEventsID])
 	}
 	for _, name := range slices.Sorted(maps.Keys(troubles)) {
 		if how := troubles[name][diskComponent]; how != "" {
@@ -187,21 +183,14 @@ func (s *failureTimes) observe(what string, healthy bool, grace time.Duration, n
 
 // addUnapplied adds the events that are missing from their weddings. The next call retries after an error.
 func (x *Finder) addUnapplied(ctx context.Context, f *alerts.Facts) {
-	if x.cfg.Backlog != nil {
-		backlog, _ := x.cfg.Backlog(ctx)
-		f.Stuck.Count, f.Stuck.First = backlog.Count(progress.Stuck)
-		f.Dropped.Count, f.Dropped.First = backlog.Count(progress.Lost)
-	}
-	if x.cfg.Unreviewed != nil {
-		f.Unreviewed, _ = x.cfg.Unreviewed(ctx)
-	}
+	backlog, _ := x.cfg.Backlog(ctx)
+	f.Stuck.Count, f.Stuck.First = backlog.Count(progress.Stuck)
+	f.Dropped.Count, f.Dropped.First = backlog.Count(progress.Lost)
+	f.Unreviewed, _ = x.cfg.Unreviewed(ctx)
 }
 
 // addLoops adds the weddings that change in a loop. The next call retries after an error.
 func (x *Finder) addLoops(ctx context.Context, f *alerts.Facts) {
-	if x.cfg.FindWeddings == nil {
-		return
-	}
 	now := f.Now.Unix()
 	entries, _ := x.cfg.FindWeddings(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.LoopEnd > now && event.LoadRun(e.ID) == "" }})
 	for _, e := range entries {

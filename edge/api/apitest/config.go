@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/cluster/progress"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/eventtypes"
@@ -53,8 +54,14 @@ func IncidentConfig(cfg api.Config) incidents.Config {
 	engine, _ := cfg.Engine.(incidents.Engine)
 	return incidents.Config{
 		Log: log, Engine: engine, Members: cfg.Members, Integrations: cfg.Registry, Troubles: cfg.Troubles, Now: cfg.Now,
-		Filling: func(context.Context) []alerts.Filling { return nil },
-		Began:   func(context.Context) (map[string]time.Time, error) { return nil, nil },
-		Wedding: func(id string) *wedding.Entry { return cfg.Weddings.Lookup(id) },
+		Filling:      func(context.Context) []alerts.Filling { return nil },
+		Began:        func(context.Context) (map[string]time.Time, error) { return nil, nil },
+		Writes:       func() bool { return true },
+		FindWeddings: func(context.Context, wedding.Query) ([]*wedding.Entry, error) { return nil, nil },
+		Ignored:      func(context.Context, time.Time) alerts.IgnoredEvents { return alerts.IgnoredEvents{} },
+		Backlog:      func(context.Context) (progress.Backlog, error) { return progress.Backlog{}, nil },
+		Unreviewed:   func(context.Context) (alerts.Unreviewed, error) { return alerts.Unreviewed{}, nil },
+		Delays:       func() []alerts.Delay { return nil },
+		Wedding:      func(id string) *wedding.Entry { return cfg.Weddings.Lookup(id) },
 	}
 }
