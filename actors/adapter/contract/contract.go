@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Adapter implements one vendor's protocol. It is stateless and safe for concurrent use.
@@ -232,10 +233,7 @@ type Problem struct {
 }
 
 func (e *SettingsError) Error() string {
-	all := make([]string, len(e.Problems))
-	for i, p := range e.Problems {
-		all[i] = " " + p.Field + ": " + p.Reason
-	}
+	all := collect.Map(e.Problems, func(p Problem) string { return " " + p.Field + ": " + p.Reason })
 	return e.Vendor + ":" + strings.Join(all, ";")
 }
 

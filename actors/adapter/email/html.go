@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 //go:embed email.html
@@ -98,9 +99,7 @@ func emailView(n *rendering.Message, b brand, unsubscribe string) emailPage {
 	if b.Name != "" {
 		page.SentBy = w.Say("Sent by %s", b.Name)
 	}
-	for _, part := range n.Parts() {
-		page.Cards = append(page.Cards, emailCardOf(part))
-	}
+	page.Cards = collect.Map(n.Parts(), emailCardOf)
 	page.Preview = plain.Join(" ", page.Cards[0].From, page.Cards[0].Todo)
 	return page
 }

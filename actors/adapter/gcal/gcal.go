@@ -25,6 +25,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wording"
 )
@@ -180,10 +181,7 @@ func (c *conn) Encode(ev *event.Event) (json.RawMessage, error) {
 
 // EncodeWedding implements contract.Calendar. The entries are those of the portal's calendar feed.
 func (c *conn) EncodeWedding(keys []string, w *event.WeddingSummary) (json.RawMessage, error) {
-	var b body
-	for _, key := range keys {
-		b.Tags = append(b.Tags, hash(key))
-	}
+	b := body{Tags: collect.Map(keys, hash)}
 	if w != nil {
 		for _, day := range w.Calendar() {
 			if start, err := event.ReadMoment(day.Start); err == nil && !day.Off {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
@@ -193,7 +194,5 @@ func (x *Finder) addUnapplied(ctx context.Context, f *alerts.Facts) {
 func (x *Finder) addLoops(ctx context.Context, f *alerts.Facts) {
 	now := f.Now.Unix()
 	entries, _ := x.cfg.FindWeddings(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.LoopEnd > now && event.LoadRun(e.ID) == "" }})
-	for _, e := range entries {
-		f.Looping = append(f.Looping, e.ID)
-	}
+	f.Looping = collect.Map(entries, func(e *wedding.Entry) string { return e.ID })
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Clip truncates s to at most n bytes, at a rune boundary.
@@ -66,9 +68,5 @@ func Sentence(s string) string {
 
 // JoinGiven is like Join, but trims each text first.
 func JoinGiven(separator string, texts ...string) string {
-	var given []string
-	for _, s := range texts {
-		given = append(given, strings.TrimSpace(s))
-	}
-	return Join(separator, given...)
+	return Join(separator, collect.Map(texts, strings.TrimSpace)...)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Heading returns the title and the wedding that it is about, such as "Nora & Sam, 6 Jan. Guests: 82 (was 80)".
@@ -137,11 +138,7 @@ func (n *Message) details() string {
 }
 
 func (n *Message) facts(separator string) string {
-	all := make([]string, len(n.Lines))
-	for i, l := range n.Lines {
-		all[i] = n.fact(l)
-	}
-	return strings.Join(all, separator)
+	return strings.Join(collect.Map(n.Lines, n.fact), separator)
 }
 
 // Description renders the message for a calendar entry. An entry is read later and by others, so it has neither "today"

@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Advanced marks fields that are rarely needed.
@@ -49,10 +50,7 @@ func Open(desc *contract.Description, in event.Integration, secrets event.Secret
 }
 
 func (f *Form) rejectUnknown(prefix string, given iter.Seq[string], fields []contract.Field) {
-	known := make([]string, len(fields))
-	for i := range fields {
-		known[i] = fields[i].Name
-	}
+	known := collect.Map(fields, func(f contract.Field) string { return f.Name })
 	for _, name := range slices.Sorted(given) {
 		if !slices.Contains(known, name) {
 			f.Problem(prefix+plain.Clip(name, 64), "is not known; use one of "+strings.Join(known, ", "))
