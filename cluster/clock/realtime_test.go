@@ -29,7 +29,7 @@ var technical = []string{
 	"actors/keeper/nextsave.go",
 	"actors/keeper/remotesave.go",
 	"edge/api/auth.go",
-	"edge/api/body.go",
+	"edge/api/request.go",
 	"edge/internal/roster/cache.go",
 	"edge/api/idempotency.go",
 	// Reading mailboxes, whose servers date the mail by their own clocks.
@@ -83,7 +83,10 @@ func mustUseTheClock(path string) bool {
 func TestTheDomainUsesTheClock(t *testing.T) {
 	t.Parallel()
 	repository := os.DirFS("../..")
-	for _, folder := range []string{"actors", "analytics/alerts", "analytics/live", "edge/access", "edge/api", "edge/importer", "edge/outbox/mirror", "edge/portal"} {
+	for _, folder := range []string{
+		"actors", "analytics/alerts", "analytics/live",
+		"edge/access", "edge/api", "edge/importer", "edge/internal/visible", "edge/op", "edge/outbox/mirror", "edge/portal", "edge/service",
+	} {
 		must(t, fs.WalkDir(repository, folder, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !mustUseTheClock(path) {
 				return err

@@ -1,7 +1,7 @@
 // Package admin serves the web interface for managing integrations, at /admin.
 //
 // Its only state is in memory: the open live views and short-lived caches. Sessions are stored by
-// [access.Sessions]. Every read and write goes through [api.Local], acting as the signed-in key, so the pages have
+// [access.Sessions]. Every read and write calls a service in [api.Services], acting as the signed-in key, so the pages have
 // the same scopes, owner limits, audit records and errors as the API.
 //
 // # Packages
@@ -16,7 +16,7 @@
 //  1. Register the page in Handler.Route with s.Page, or in a function routeName if it has more routes: s.Act for each action,
 //     and s.Part for each fragment that the page loads with htmx. Use site.About for a handler that first needs the
 //     object in the path. The incident banner and the navigation's badges are in internal/site/banner.go.
-//  2. The handler receives a site.Visit, which has the request and the API for the signed-in key. It returns a site.Screen
+//  2. The handler receives a site.Visit, which has the request and the services, and a context for the signed-in key. It returns a site.Screen
 //     with a title, a body and live parts. A live part is a component whose root element has the part's ID. While
 //     the page is open, the handler runs again every second, and the parts that changed are sent to the browser.
 //     The script swaps them in and preserves focus, scroll position and form input.
@@ -30,7 +30,7 @@
 //
 // The editor is the one page that its own script renders. It is in static/editor, typed with JSDoc, and "make lint-js" checks it.
 //
-// If a page needs an API operation that [api.Local] lacks, add a method there.
+// If a page needs an operation that only HTTP serves, keep the result of its op.Add in a field of its service.
 //
 // # Goroutines
 //

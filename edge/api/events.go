@@ -192,7 +192,7 @@ func repeatedID(who *access.Caller, key string, index int, b *newEvent) string {
 func placesOf(channels []string, receipts []ingest.Receipt) []deliveries.Place {
 	places := make([]deliveries.Place, len(receipts))
 	for i, r := range receipts {
-		places[i] = deliveries.Place{channels[i], r.Seq, r.Duplicate}
+		places[i] = deliveries.Place{Channel: channels[i], Seq: r.Seq, Duplicate: r.Duplicate}
 	}
 	return places
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/weddings"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -128,5 +129,15 @@ func TestADamagedWeddingFailsTheExportButNotTheList(t *testing.T) {
 	}
 	if a := n.do(t, "GET", "/api/weddings.csv", ""); a.status < 500 {
 		t.Errorf("the export: %d %s", a.status, a.body)
+	}
+}
+
+func TestAPageFindsWeddingsWithoutALimit(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	n.patch(t, "c5", `{"couple":"Ann & Ben"}`)
+	ctx := op.WithCaller(t.Context(), op.Caller{Caller: access.Everybody("planner")})
+	if found, err := n.api.Weddings.Find(ctx, weddings.Filter{Name: "Ann"}); err != nil || len(found.Items) != 1 {
+		t.Errorf("found %+v, %v", found, err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
+	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -77,7 +78,9 @@ type contactImporter struct {
 }
 
 // importContacts imports a list of suppliers. It changes nothing in a dry run, or while the report has mistakes.
-func importContacts(ctx context.Context, e env, o ContactImport) (*ContactImportReport, error) {
+func (svc *Service) importContacts(ctx context.Context, in *op.Body[ContactImport]) (*ContactImportReport, error) {
+	ctx = priority.NewContext(ctx, priority.Bulk)
+	e, o := svc.envOf(ctx), in.Body
 	report := &ContactImportReport{DryRun: true, Contacts: []ImportedContact{}}
 	t, layout, err := inspectContacts(e, o)
 	if o.Review {
@@ -264,7 +267,7 @@ const (
 // ownerOf returns the supplier that a row is. It notes why if the row must be left out.
 func (im *contactImporter) ownerOf(ctx context.Context, row contactfile.Row) (_ facts.Owner, ok bool) {
 	if row.ID != "" {
-		return directory.NewOwner(ctx, ownerInCell(row.ID)), true
+		return directory.NewOwner(ctx, directory.ParseOwner(row.ID)), true
 	}
 	p := participants.Participant{Name: row.Name}
 	for _, text := range row.Addresses {
@@ -296,19 +299,6 @@ func (im *contactImporter) ownerOf(ctx context.Context, row contactfile.Row) (_ 
 	}
 	im.lines[owner.String()], im.lines[address.Key(p.Email)] = row.Line, row.Line
 	return owner, true
-}
-
-// ownerInCell reads an ID such as 42 or venueId=7.
-func ownerInCell(text string) facts.Owner {
-	if !strings.Contains(text, "=") {
-		return facts.Owner{facts.SupplierVar: text}
-	}
-	owner := facts.Owner{}
-	for pair := range strings.SplitSeq(text, ",") {
-		name, value, _ := strings.Cut(pair, "=")
-		owner[name] = value
-	}
-	return owner
 }
 
 func kindOfAddress(text string) event.AddressKind {

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
@@ -39,9 +40,13 @@ type importer struct {
 }
 
 // importWeddings imports a file of weddings. It changes nothing in a dry run, or while the report is blocked.
-func importWeddings(ctx context.Context, e env, in Import) (_ *ImportReport, err error) {
+func (svc *Service) importWeddings(ctx context.Context, in *op.Body[Import]) (_ *ImportReport, err error) {
+	if err := op.RequirePlanner(ctx, "an import in steps names each supplier's messages"); err != nil && in.Body.Step != "" {
+		return nil, err
+	}
+	ctx = priority.NewContext(ctx, priority.Bulk)
 	report := &ImportReport{}
-	im := &importer{env: e, Import: in, report: report, planner: e.Caller.Plans()}
+	im := &importer{env: svc.envOf(ctx), Import: in.Body, report: report, planner: op.CallerOf(ctx).Plans()}
 	if err := im.preview(ctx); err != nil || im.DryRun || report.Blocked() {
 		return report, err
 	}
@@ -128,7 +133,7 @@ func (im *importer) inspect(ctx context.Context, choices registry.Layout) (*wedd
 	answers := maps.Collect(maps.All(choices.Answers))
 	maps.Copy(answers, im.Answers)
 	options := weddings.Options{
-		Dates: choices.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: choices.Fields, TimeZone: cmp.Or(im.TimeZone, im.settings().TimeZone),
+		Dates: choices.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: choices.Fields, TimeZone: cmp.Or(im.TimeZone, im.Settings.OfCaller(ctx).TimeZone),
 		IDFrom: im.IDFrom, WithoutIDs: true, Basic: im.Basic, Exact: im.Exact,
 		Answers: answers, Skip: im.Skip, Lenient: im.skipsMistakes(), Year: im.Now().Year(),
 		Review: im.Step != "", Stored: im.isStored, Done: ctx.Done(),

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/directory"
@@ -23,6 +24,8 @@ import (
 	"github.com/wedsync/wedsync/edge/service/suppliers"
 	"github.com/wedsync/wedsync/edge/service/weddings"
 )
+
+const importTimeout = 30 * time.Minute
 
 // Config holds the service's dependencies.
 type Config struct {
@@ -43,8 +46,8 @@ type Config struct {
 // Service has the imports, and the export that they can read. It is safe for concurrent use.
 type Service struct {
 	Weddings op.Func[op.Body[Import], ImportReport]
-	Contacts op.Func[op.Body[ContactImport], ContactImportReport]
 	Export   op.Func[op.None, CSV]
+	Contacts op.Func[op.Body[ContactImport], ContactImportReport]
 
 	cfg Config
 }
@@ -52,8 +55,17 @@ type Service struct {
 // New declares the operations in set.
 func New(set *op.Set, cfg Config) *Service {
 	svc := &Service{cfg: cfg}
-	svc.declareImports(set.Under("weddings"))
-	svc.declareContactImport(set.Under("contacts"))
+	r := set.Under("weddings")
+	svc.Weddings = op.Add(r, "import-weddings", "POST /api/imports", svc.importWeddings, op.Needs(access.WeddingsWrite),
+		"Create and update weddings from a spreadsheet or a calendar", op.MaxBody(table.MaxBytes*4/3+1<<20), op.Timeout(importTimeout),
+		op.Details("It applies only the cells that have changed since the last import, so it can be repeated. It changes nothing while the report has mistakes or open questions."))
+	svc.Export = op.AddRaw(r, "export-weddings", "GET /api/weddings.csv", svc.exportWeddings, op.Needs(access.WeddingsRead),
+		"Export all weddings and their suppliers as CSV", op.Timeout(importTimeout), op.Produces("text/csv"), op.Details("Importing the file changes nothing."+op.PlannersOnlyDoc))
+
+	r = set.Under("contacts")
+	svc.Contacts = op.Add(r, "import-contacts", "POST /api/imports/contacts", svc.importContacts, op.Needs(access.ContactsRead, access.ContactsWrite),
+		"Create and complete contacts from a spreadsheet or vCards", op.MaxBody(table.MaxBytes*4/3+1<<20), op.Timeout(importTimeout),
+		op.Details("An existing contact only gains the values that it lacks, so the import can be repeated. It changes nothing while the report has mistakes."))
 	return svc
 }
 
@@ -67,9 +79,6 @@ type env struct {
 func (svc *Service) envOf(ctx context.Context) env {
 	return env{svc.cfg, op.CallerOf(ctx).Caller, svc.cfg.Directory.Editor(ctx, "")}
 }
-
-// settings returns those of the caller's agency, or of the installation.
-func (e env) settings() registry.Settings { return e.Settings.Of(e.Caller.Agency()) }
 
 // layouts returns the choices that earlier imports have stored.
 func (e env) layouts() []registry.Layout { return e.Settings.Stored(e.Caller.Agency()).Layouts }

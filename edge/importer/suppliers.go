@@ -81,10 +81,10 @@ func (im *importer) askAboutMissing(r *ImportedRow, p *team.Participant, key str
 // recognizeSupplier returns the participant that a row's supplier would be.
 func (im *importer) recognizeSupplier(ctx context.Context, r *ImportedRow, t *roster, s weddings.Supplier) participants.Participant {
 	p := participants.Participant{Name: s.Name, Role: s.Role, Email: s.Email, Phone: s.Phone}
-	if _, err := address.ParsePhone(s.Phone, im.settings().Country); err == nil && s.Email == "" {
+	if _, err := address.ParsePhone(s.Phone, im.Settings.OfCaller(ctx).Country); err == nil && s.Email == "" {
 		p.Mobile = s.Phone
 	}
-	p = im.Suppliers.Recognize(ctx, p, slices.Concat(t.present, t.byName, im.known.candidates(p, im.settings().Country)))
+	p = im.Suppliers.Recognize(ctx, p, slices.Concat(t.present, t.byName, im.known.candidates(p, im.Settings.OfCaller(ctx).Country)))
 	if !im.Directory.Reaches(ctx, event.AddressPhone) { // it stays the number to call
 		p.Mobile = ""
 	}
@@ -203,4 +203,48 @@ func (im *importer) join(ctx context.Context, r *ImportedRow, p participants.Par
 		*optional[wrong.Field] = ""
 		delete(optional, wrong.Field)
 	}
+}
+
+// knownSuppliers indexes the directory, so that an import need not compare each row with all of it. Its lists keep the directory's
+// order. The zero value is empty.
+type knownSuppliers struct {
+	byAddress map[string][]participants.Participant // see address.Key
+	byName    map[string][]participants.Participant // see facts.Fold
+	reachable map[string]bool                       // by owner
+}
+
+func indexSuppliers(directory []participants.Participant) knownSuppliers {
+	k := knownSuppliers{byAddress: map[string][]participants.Participant{}, byName: map[string][]participants.Participant{}, reachable: map[string]bool{}}
+	for _, p := range directory {
+		name := facts.Fold(p.Name)
+		k.byName[name] = append(k.byName[name], p)
+		for _, text := range []string{p.Email, p.Mobile} {
+			if text != "" {
+				key := address.Key(text)
+				k.byAddress[key] = append(k.byAddress[key], p)
+				k.reachable[facts.Owner(p.Owner).String()] = true
+			}
+		}
+	}
+	return k
+}
+
+// candidates returns the suppliers among whom [suppliers.Service.Recognize] may find p. country is for a national number.
+func (k knownSuppliers) candidates(p participants.Participant, country string) []participants.Participant {
+	text := p.Email
+	if text == "" {
+		mobile, _ := address.ParsePhone(p.Mobile, country) // an invalid number matches nobody
+		text = mobile.Value
+	}
+	return slices.Concat(k.byAddress[address.Key(text)], k.byName[facts.Fold(p.Name)])
+}
+
+// lacksFirstContact reports whether a participant was entered by name but never got a contact, although p has an
+// address. An interrupted import of an earlier release could cause that, and left no note.
+func (im *importer) lacksFirstContact(ctx context.Context, w *wedding.Wedding, p participants.Participant) bool {
+	if p.Email+p.Mobile == "" || im.Contacts.EverStored(p.Owner) {
+		return false
+	}
+	stored, entered := w.Participants.ParticipantOf(p.Owner), im.Suppliers.Recognize(ctx, p, nil)
+	return stored != nil && entered.SamePerson(&p) && len(im.Weddings.Directory().Methods(w, stored)) == 0
 }

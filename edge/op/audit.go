@@ -39,6 +39,11 @@ func (a *Audit) Record(ctx context.Context, owner map[string]string, action, tar
 	a.Log.Audit(rec)
 }
 
+// Finish is [Audit.Record] for a defer statement: it reads the error when the operation returns.
+func (a *Audit) Finish(ctx context.Context, action, target, detail string, err *error) {
+	a.Record(ctx, nil, action, target, detail, *err)
+}
+
 // Begin returns the function that records an action. It looks up the target's owner before the action, which may delete or reassign
 // the target. For a new target, it looks again afterward.
 func (a *Audit) Begin(ctx context.Context, action, target string, ownerOf func() map[string]string) func(detail string, err *error) {

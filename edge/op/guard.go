@@ -91,8 +91,8 @@ func Do(ctx context.Context, audit *Audit, id string, scopes Scopes, f func(cont
 }
 
 // Plan is like [Do], for a planner who may read weddings.
-func Plan(ctx context.Context, audit *Audit, f func(context.Context) error) error {
-	return Do(ctx, audit, "get-preflight", Needs(access.WeddingsRead), func(ctx context.Context) error {
+func Plan(ctx context.Context, audit *Audit, id string, f func(context.Context) error) error {
+	return Do(ctx, audit, id, Needs(access.WeddingsRead), func(ctx context.Context) error {
 		if err := RequirePlanner(ctx, PlannersOnly); err != nil {
 			return err
 		}

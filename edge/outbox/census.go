@@ -151,7 +151,7 @@ type netRemovals struct {
 
 func (n *netRemovals) add(r scannedRow) {
 	w, _ := r.write() // an invalid row removes nothing
-	n.removals = append(slices.DeleteFunc(n.removals, w.forAPI().Overrides), w.forAPI().Removals()...)
+	n.removals = append(slices.DeleteFunc(n.removals, w.forMirror().Overrides), w.forMirror().Removals()...)
 	switch {
 	case w.Operation == "remove_item":
 		n.deletedItems++

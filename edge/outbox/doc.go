@@ -9,16 +9,16 @@
 //  5. It deletes the published rows, and stores the reason in the invalid ones. It identifies each row by its ID,
 //     because the table may have been reset or replaced since step 1.
 //
-// A row can have a write instead of an event. The writes of one transaction to one wedding are a change, which the API carries
-// out in process. Each change is claimed, carried out and deleted before the next. A receipt in the log keeps it from being repeated
-// if the deletion fails, and the claim tells the API that an attempt was interrupted. A change that only removes a past wedding waits
+// A row can have a write instead of an event. The writes of one transaction to one wedding are a change, which package mirror
+// carries out. Each change is claimed, carried out and deleted before the next. A receipt in the log keeps it from being repeated
+// if the deletion fails, and the claim tells the mirror that an attempt was interrupted. A change that only removes a past wedding waits
 // for the rows about other weddings; see purge.go.
 //
 // A busy reader also looks ahead (lookahead.go). It outlines the pending rows (backlog.go), and lets higher classes pass the rows
 // about other weddings and channels (passing.go).
 //
 // The writes of triggers and first loads are marks. For a mark, the reader reads all committed rows of its wedding or contact, and the
-// API reconciles that subject with them; see marks.go. The mark of a row that cannot be applied is set aside until it can; see
+// mirror reconciles that subject with them; see marks.go. The mark of a row that cannot be applied is set aside until it can; see
 // retries.go. The removal of a contact waits for the supplier's last message; see farewell.go.
 //
 // A removal that may be an accident waits for approval. guard.go decides that, from a tally (tally.go) of the removals in the whole

@@ -9,14 +9,14 @@ import (
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
-// Why a removal waits; see [api.OutboxRemoval].
+// Why a removal waits; see [mirror.OutboxRemoval].
 const (
 	reasonUnreported = "unreported"
 	reasonMany       = "many"
 	reasonBooked     = "booked"
 )
 
-// guard decides which removals of one change wait for approval. It implements the interface of api.Writes.Guard.
+// guard decides which removals of one change wait for approval. It implements [mirror.Guard].
 type guard struct {
 	session *session
 	rows    []row           // by index in the writes

@@ -28,7 +28,7 @@ type Log interface {
 	History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
 }
 
-// Weddings is the reader's access to weddings other than through their writes. [*actors.Weddings] implements it.
+// Weddings is the reader's access to weddings other than through their writes. [*weddings.Client] implements it.
 type Weddings interface {
 	Lookup(id string) *wedding.Entry
 	Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, error)
@@ -41,7 +41,7 @@ type Config struct {
 	Database *pgx.ConnConfig // from [ParseDSN]; only Run needs it
 	Log      Log
 	Ingest   *ingest.Ingest
-	Mirror   func(context.Context, mirror.Writes) (refusals []error, err error) // see [api.API.Mirror]
+	Mirror   func(context.Context, mirror.Writes) (refusals []error, err error) // see [mirror.Service.Apply]
 	Receipts Receipts
 	Weddings Weddings
 	Now      func() time.Time                                  // decides which weddings are past

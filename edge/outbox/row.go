@@ -78,7 +78,7 @@ func (r row) decode(v any) error {
 	return err
 }
 
-// write is the content of a row that has an operation. Package api validates the values.
+// write is the content of a row that has an operation. Package mirror validates the values.
 type write struct {
 	Operation string                     `json:"operation"`
 	Wedding   id                         `json:"wedding"`
@@ -92,7 +92,7 @@ type write struct {
 	BlockedAt *uint64                    `json:"heldAt"`
 }
 
-func (w write) forAPI() mirror.Write {
+func (w write) forMirror() mirror.Write {
 	return mirror.Write{Operation: w.Operation, ID: string(w.ID), Fields: w.Fields, Unchanged: w.Unchanged}
 }
 

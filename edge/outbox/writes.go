@@ -64,7 +64,7 @@ func (c change) waited() time.Duration {
 	return 0
 }
 
-// interrupted returns the value of api.Writes.Interrupted. If rows have been added since that attempt, their values count as newer
+// interrupted returns the value of [mirror.Writes.Interrupted]. If rows have been added since that attempt, their values count as newer
 // than anything in the log.
 func (c change) interrupted() *uint64 {
 	rows := slices.DeleteFunc(slices.Clone(c.rows), func(r row) bool { return r.refusal() != "" })
@@ -233,7 +233,7 @@ func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[s
 		if !reading.Erased.IsZero() { // a later write brings back only what it changes
 			w.Unchanged = nil
 		}
-		given, refusal := w.forAPI(), row.refusal()
+		given, refusal := w.forMirror(), row.refusal()
 		given.Inserted = row.inserted
 		if row.wait.blocked {
 			given.Blocked, given.BlockedAt = true, w.BlockedAt

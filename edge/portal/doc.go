@@ -1,7 +1,7 @@
 // Package portal serves the self-service pages for suppliers and couples at /portal. These guests need no API key.
 // They open a single-use link that the planning product creates with POST /api/portal-links.
 //
-// The portal reads and changes integrations, mappings and deliveries through [api.Local], acting as the guest. To
+// The portal reads and changes integrations, mappings and deliveries through [api.Services], acting as the guest. To
 // a guest, another owner's objects look like objects that do not exist.
 //
 // It also serves the confirmation page at /c/{token}, which the link in a message opens without a session (confirm.go,

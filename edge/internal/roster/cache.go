@@ -23,7 +23,7 @@ type Source interface {
 	// Read returns the details of each owner. It calls reading with the position of an owner and the key of a wedding before it
 	// reads that wedding for the owner. It has a timeout of its own.
 	Read(ctx context.Context, owners []string, reading func(i int, key string)) ([]Details, error)
-	// WatchKey calls changed when a wedding has been saved; see actors.Weddings.
+	// WatchKey calls changed when a wedding has been saved; see weddings.Client.
 	WatchKey(key string, changed func()) (stop func())
 }
 

@@ -26,7 +26,7 @@ type View struct {
 	Caller *access.Caller
 	// Contacts and Integrations include the owners of the records of that kind that the caller manages.
 	Contacts, Integrations bool
-	// Workloads has the suppliers of the caller's weddings; see actors.Weddings.Workloads. [New] consumes it.
+	// Workloads has the suppliers of the caller's weddings; see weddings.Client.Workloads. [New] consumes it.
 	Workloads map[string]int
 }
 

@@ -35,7 +35,7 @@ func ScopeWedding(ctx context.Context, ws *weddings.Client, id *string) error {
 	return err
 }
 
-// ResolveWedding is scopeWedding for an ID that the caller has written, and refuses one that could mean two weddings. kind is that
+// ResolveWedding is [ScopeWedding] for an ID that the caller has written, and refuses one that could mean two weddings. kind is that
 // of a bare ID, if it is known.
 func ResolveWedding(ctx context.Context, ws *weddings.Client, id *string, kind event.IDKind) error {
 	if err := ScopeWedding(ctx, ws, id); err != nil {
@@ -83,6 +83,7 @@ func RequireOwnWedding(ctx context.Context, w *wedding.Wedding, remedy string) e
 	return nil
 }
 
+// ProductsWedding returns the problem for an agency that tries to remove a wedding which the product has given it.
 func ProductsWedding(id, remedy string) error {
 	return problem.New(problem.OwnerBound, "the wedding %.140q was assigned to your agency, which cannot remove it; %s", id, remedy)
 }

@@ -12,10 +12,6 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// A resource that a key cannot access is reported as not found (package access has the rules). When a key
-// that is bound to an owner creates a resource, the server picks the id, so that the key cannot probe for
-// existing ids.
-
 // Reachable reports whether the caller can access an integration. For a restricted caller, it must also exist.
 func Reachable(r *registry.Registry, c op.Caller, id string) bool {
 	if !c.Limited() {
@@ -67,6 +63,7 @@ func Integration(ctx context.Context, r *registry.Registry, id string) (*registr
 	return nil, NoIntegration(id)
 }
 
+// NoIntegration returns the problem for an integration that is missing or hidden.
 func NoIntegration(id string) error {
 	return problem.New(problem.IntegrationUnknown, "there is no integration %.80q", id)
 }

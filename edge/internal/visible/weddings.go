@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -17,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// MayReadWeddings reports whether a caller has one of the scopes that read weddings.
 func MayReadWeddings(c *access.Caller) bool {
 	return c.Has(access.WeddingsRead) || c.Has(access.ChannelsRead)
 }
@@ -53,6 +55,7 @@ func reachesCouple(c *access.Caller, e *wedding.Entry, n event.WeddingName) bool
 	})
 }
 
+// SeesWedding reports whether a caller may see a wedding, which may be nil.
 func SeesWedding(c *access.Caller, e *wedding.Entry) bool {
 	if e == nil {
 		return false
@@ -69,6 +72,7 @@ func SeesParticipant(c *access.Caller, viewer facts.Owner, p *team.Participant) 
 	return len(viewer) == 0 || viewer.Couple() != "" || p.Owner.Includes(viewer)
 }
 
+// UnknownWedding returns the problem for a wedding that is missing or hidden.
 func UnknownWedding(id string) error {
 	return problem.New(problem.WeddingUnknown, "there is no wedding %.140q", id)
 }
@@ -85,7 +89,7 @@ func RequireOneWedding(ws *weddings.Client, c *access.Caller, name event.Wedding
 	return weddingid.Check(name, found, couples)
 }
 
-// ReadWedding is findWedding for an operation. Unless the ID is the wedding's own, as in a page's links, it must mean no other wedding.
+// ReadWedding is [FindWedding] for an operation. Unless the ID is the wedding's own, as in a page's links, it must mean no other wedding.
 func ReadWedding(ctx context.Context, ws *weddings.Client, id string) (*wedding.Wedding, facts.Owner, error) {
 	w, viewer, err := FindWedding(ctx, ws, id)
 	if err != nil || id == w.ID {
@@ -97,7 +101,7 @@ func ReadWedding(ctx context.Context, ws *weddings.Client, id string) (*wedding.
 	return w, viewer, nil
 }
 
-// FindWedding returns a wedding's record and the owner as whom the caller sees it. It returns wedding.ErrNotFound if
+// FindWedding returns a wedding's record and the owner as whom the caller sees it. It returns [facts.ErrNotFound] if
 // there is no such wedding, and errHidden, which wraps that error, if the caller may not see it.
 func FindWedding(ctx context.Context, ws *weddings.Client, id string) (*wedding.Wedding, facts.Owner, error) {
 	if id != facts.PublicID(id) {
@@ -116,7 +120,7 @@ func FindWedding(ctx context.Context, ws *weddings.Client, id string) (*wedding.
 
 var errHidden = fmt.Errorf("the caller may not see it: %w", facts.ErrNotFound)
 
-// Wedding is like readWedding, but reports a missing or hidden wedding as a problem.
+// Wedding is like [ReadWedding], but reports a missing or hidden wedding as a problem.
 func Wedding(ctx context.Context, ws *weddings.Client, id string) (*wedding.Wedding, facts.Owner, error) {
 	w, viewer, err := ReadWedding(ctx, ws, id)
 	if errors.Is(err, facts.ErrNotFound) {
@@ -129,7 +133,7 @@ func Wedding(ctx context.Context, ws *weddings.Client, id string) (*wedding.Wedd
 func RequireWedding(ctx context.Context, ws *weddings.Client, id string) error {
 	_, _, err := Wedding(ctx, ws, id)
 	if err == nil {
-		return err
+		return nil
 	}
 	routing, cancel := context.WithTimeout(ctx, op.LogWait)
 	defer cancel()
@@ -138,7 +142,7 @@ func RequireWedding(ctx context.Context, ws *weddings.Client, id string) error {
 	return err
 }
 
-// ManagedWedding is like visibleWedding, but requires a planner; see requirePlanner.
+// ManagedWedding is like [Wedding], but requires a planner; see [op.RequirePlanner].
 func ManagedWedding(ctx context.Context, ws *weddings.Client, id, why string) (*wedding.Wedding, error) {
 	if err := op.RequirePlanner(ctx, why); err != nil {
 		return nil, err
@@ -156,7 +160,7 @@ func WeddingOrNew(ctx context.Context, ws *weddings.Client, id string) (*wedding
 	return w, err
 }
 
-// FirstRecord is weddingOrNew for a wedding that readWedding has not found, with the error notFound.
+// FirstRecord is [WeddingOrNew] for a wedding that [ReadWedding] has not found, with the error notFound.
 func FirstRecord(ctx context.Context, id string, notFound error) (*wedding.Wedding, error) {
 	if errors.Is(notFound, errHidden) || !mayCreateWedding(op.CallerOf(ctx).Caller, id) {
 		return nil, UnknownWedding(id)
@@ -198,4 +202,40 @@ func WeddingIDs(ws *weddings.Client, c *access.Caller, id string) []string {
 		return idsOf(e)
 	}
 	return []string{id}
+}
+
+// RowReaders is the number of rows of one list that may wait for the log at a time.
+const RowReaders = 50
+
+// Entries returns the index entries that match a query and that the caller may see. If private is set, a private
+// record replaces a wedding that the caller cannot see.
+func Entries(ctx context.Context, ws *weddings.Client, q wedding.Query, private bool) ([]*wedding.Entry, error) {
+	c := op.CallerOf(ctx).Caller
+	q.Owner, q.AllPrivate = c.Principal(), private && !c.Bound()
+	wanted := q.Match
+	q.Match = func(e *wedding.Entry) bool {
+		listed := private || e.Private == ""
+		return listed && (wanted == nil || wanted(e)) && (c.Bound() || SeesWedding(c, e))
+	}
+	var found []*wedding.Entry
+	for listed := map[string]bool{}; ; { // Match runs under the index's lock, so it cannot look up other entries
+		some, err := Weddings(ctx, ws).Find(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range some {
+			if id := facts.PublicID(e.ID); e.Private == "" || !listed[id] && !SeesWedding(c, ws.Lookup(id)) {
+				found, listed[id] = append(found, e), true
+			}
+		}
+		if q.Limit == 0 || len(some) < q.Limit || len(found) >= q.Limit {
+			return found, nil
+		}
+		q.After = some[len(some)-1]
+	}
+}
+
+// IncidentViewer describes which weddings a caller may see.
+func IncidentViewer(c *access.Caller) incidents.Viewer {
+	return incidents.Viewer{Owner: c.Principal(), Sees: func(e *wedding.Entry) bool { return SeesWedding(c, e) }}
 }

@@ -11,7 +11,22 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/edge/op"
 )
+
+type outboxDifferencesInput struct {
+	After string `query:"after" doc:"The value of next from the previous page."`
+	Limit int    `query:"limit" minimum:"1" maximum:"500" default:"500" doc:"The number of weddings and contacts to compare."`
+}
+
+func (svc *Service) listOutboxDifferences(ctx context.Context, in *outboxDifferencesInput) (*op.Page[OutboxDifference], error) {
+	if err := requireOutbox(ctx, svc.cfg.Inspect != nil); err != nil {
+		return nil, err
+	}
+	ctx, e := svc.begin(ctx)
+	all, next, err := differences(ctx, e, in.After, in.Limit, e.Country)
+	return op.Listed(all, next), err
+}
 
 // OutboxDifference is a value or a row on which the product's tables and wedsync disagree.
 type OutboxDifference struct {

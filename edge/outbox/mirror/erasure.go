@@ -69,7 +69,7 @@ func (p *plan) isSomeoneElse() bool {
 	return named || row.text(facts.Start) != "" && !p.withholds(root, facts.Start)
 }
 
-// startOver has all rows written for the key's new holder, who may well have the same venue and suppliers.
+// startOver has all rows written for the key's new wedding, who may well have the same venue and suppliers.
 func (p *plan) startOver() {
 	p.erased, p.base.Existed, p.next.Existed = false, false, false
 	maps.DeleteFunc(p.next.Erased, func(_ string, identifying bool) bool { return !identifying })

@@ -18,7 +18,7 @@ const (
 	shortTitle = 80
 )
 
-// givenItems returns the argument of [Validator.ItemChanges] for some writes. moved is w with its new start and time zone.
+// givenItems returns the argument of [weddings.ItemChanges] for some writes. moved is w with its new start and time zone.
 func (m *mirror) givenItems(w, moved *wedding.Wedding, writes []*netChange) map[string]weddings.ItemFields {
 	if moved.Facts.Start().IsZero() || m.dateWaits {
 		moved = moved.Moved(m.calendar)

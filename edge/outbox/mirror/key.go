@@ -16,7 +16,7 @@ import (
 // number to a couple, and patient says whether to wait for such events.
 func (env environment) resolveKey(ctx context.Context, key, couple string, patient bool) (string, error) {
 	found, _, err := visible.FindWedding(ctx, env.Weddings, key)
-	if errors.Is(err, facts.ErrNotFound) && patient && env.Weddings != nil && event.ParseWeddingName(key).IsNumber() {
+	if errors.Is(err, facts.ErrNotFound) && patient && event.ParseWeddingName(key).IsNumber() {
 		if err := env.Weddings.AwaitEarlierEdits(ctx, wedding.New(key)); err != nil {
 			return "", err
 		}

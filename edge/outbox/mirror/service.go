@@ -21,6 +21,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/directory"
 	"github.com/wedsync/wedsync/edge/service/participants"
 	"github.com/wedsync/wedsync/edge/service/weddings"
@@ -58,7 +59,16 @@ type Service struct{ cfg Config }
 // New declares the operations in set.
 func New(set *op.Set, cfg Config) *Service {
 	svc := &Service{cfg}
-	svc.declare(set.Under("weddings"))
+	r := set.Under("weddings")
+	op.Add(r, "list-outbox-differences", "GET /api/outbox/differences", svc.listOutboxDifferences, op.Needs(access.Admin),
+		"Compare the product's mirrored tables with wedsync",
+		op.Details("Each page covers some weddings and contacts, so it can be empty although more follow. The node must have the setting outbox.dsn."))
+	op.Add(r, "list-outbox-removals", "GET /api/outbox/removals", svc.listOutboxRemovals, op.Needs(access.Admin),
+		"List the product's removals that wait for approval",
+		op.Details("The node must have the setting outbox.dsn."))
+	op.Add(r, "approve-outbox-removals", "POST /api/outbox/removals/approve", svc.approveOutboxRemovals, op.Needs(access.Admin),
+		"Approve removals that wait",
+		op.Details("They take effect shortly afterwards, unless their rows have returned. An ID that no longer waits is left out of the response."))
 	return svc
 }
 
@@ -71,4 +81,12 @@ type environment struct {
 // begin returns a context whose caller is the outbox.
 func (svc *Service) begin(ctx context.Context) (context.Context, environment) {
 	return op.WithCaller(ctx, op.Caller{Caller: access.Everybody("outbox"), ChangedBy: op.ByOutbox}), environment{Config: svc.cfg}
+}
+
+// requireOutbox checks that the caller may see the outbox, and that this node is connected to it.
+func requireOutbox(ctx context.Context, connected bool) error {
+	if err := op.RequireAllOwners(ctx, "the outbox covers all weddings and contacts"); err != nil || connected {
+		return err
+	}
+	return problem.New(problem.Conflict, "this node reads no outbox; ask a node that has the setting outbox.dsn")
 }

@@ -124,7 +124,7 @@ func (m *mirror) assign(ctx context.Context, w *wedding.Wedding) error {
 // moveTo gives the wedding to another agency. If only the former agency's own suppliers are in the way, they leave the wedding, because that
 // agency would otherwise keep reading it. Their roles then show as vacant.
 func (m *mirror) moveTo(ctx context.Context, w *wedding.Wedding, agency string) error {
-	assignment := weddings.AssignInput{ID: m.Wedding, Body: weddings.AssignInputBody{Agency: agency}}
+	assignment := op.ForWedding(m.Wedding, weddings.AssignInputBody{Agency: agency})
 	_, err := m.Facts.Assign(ctx, assignment)
 	if m.invalidField(err) != agencyField || w.Agency == "" || event.AgencyOfID(w.ID) != "" {
 		return err

@@ -24,14 +24,6 @@ type putEventTypeInput struct {
 	Body eventtypes.Type
 }
 
-func (svc *Service) declareEventTypes(r op.Router) {
-	op.Add(r, "event-types", "GET /api/event-types", svc.listEventTypes, op.Needs(), "List event types")
-	op.Add(r, "event-type", "GET /api/event-types/{name}", svc.getEventType, op.Needs(), "Get an event type")
-	op.Add(r, "put-event-type", "PUT /api/event-types/{name}", svc.putEventType, op.Needs(access.Admin), "Create or replace an event type")
-	op.AddAction(r, "delete-event-type", "DELETE /api/event-types/{name}", svc.deleteEventType, op.Needs(access.Admin),
-		"Delete an event type, or reset a built-in type to its default")
-}
-
 func (svc *Service) listEventTypes(context.Context, *op.None) (*op.Page[eventtypes.Type], error) {
 	return op.Listed(svc.cfg.EventTypes.All(), ""), nil
 }
@@ -48,7 +40,7 @@ func (svc *Service) deleteEventType(ctx context.Context, in *eventTypeInput) err
 }
 
 func (svc *Service) putEventType(ctx context.Context, in *putEventTypeInput) (_ *eventtypes.Type, err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "event-type.put", in.Name, "", err) }()
+	defer svc.cfg.Audit.Finish(ctx, "event-type.put", in.Name, "", &err)
 	if in.Body.Name != "" && in.Body.Name != in.Name {
 		return nil, problem.New(problem.FieldInvalid, "the name %.80q in the body does not match %.80q in the path", in.Body.Name, in.Name)
 	}
@@ -74,7 +66,7 @@ type KnownType struct {
 }
 
 // KnownTypes returns the types of recent events, followed by the rest of the catalog. Each group is sorted by
-// title. A caller without the scopes for recent-channels gets only the catalog.
+// title. A caller without the scope channels:read gets only the catalog.
 func (svc *Service) KnownTypes(ctx context.Context) []KnownType {
 	entries, _ := op.Run(ctx, svc.cfg.Audit, "recent-channels", op.Needs(access.ChannelsRead), func(ctx context.Context) ([]journal.Entry, error) { return svc.Recent(ctx, "**", foundAmong) })
 	recent := map[string]bool{}

@@ -10,11 +10,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 )
 
+// HistoryInput selects a page of a channel's events.
 type HistoryInput struct {
 	Name  string `path:"name" doc:"The channel, such as supplier:dashboard:42."`
 	After uint64 `query:"after" doc:"Returns only events after this sequence number. 0 starts at the oldest event. Default: the newest events."`
@@ -29,6 +29,7 @@ func (in *HistoryInput) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
+// History is a page of a channel's events, with the log's position.
 type History struct {
 	Epoch  string   `json:"epoch" doc:"Identifies the log. Sequence numbers are comparable only within one epoch."`
 	Offset uint64   `json:"offset" doc:"The log's current position, even if the channel has no events. A client that subscribes from this offset and epoch receives every later event."`
@@ -46,11 +47,6 @@ type Logged struct {
 func (Logged) TransformSchema(r huma.Registry, s *huma.Schema) *huma.Schema {
 	s.Properties["event"] = r.Schema(reflect.TypeFor[event.Event](), true, "")
 	return s
-}
-
-func (svc *Service) declareChannels(r op.Router) {
-	svc.History = op.Add(r, "history", "GET /api/channels/{name}/history", svc.history, op.Needs(access.ChannelsRead),
-		"Read a channel's events")
 }
 
 func (svc *Service) history(ctx context.Context, in *HistoryInput) (*History, error) {

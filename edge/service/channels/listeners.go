@@ -17,13 +17,15 @@ import (
 // foundAmong is how many of the newest events are scanned to find channels and event types.
 const foundAmong = 500
 
-// ListenFor is the lifetime of a token from [Local.Listen].
-const ListenFor = 2 * time.Minute
+// listenFor is the lifetime of a token from [Service.Listen].
+const listenFor = 2 * time.Minute
 
+// Filter selects channels.
 type Filter struct {
 	Pattern string `query:"pattern" default:"**" doc:"A channel, or a pattern such as supplier:dashboard:*."`
 }
 
+// FoundChannel is a recently active channel.
 type FoundChannel struct {
 	Name   string    `json:"name"`
 	Events int       `json:"events" doc:"How many of the newest 500 events are on this channel."`
@@ -32,20 +34,9 @@ type FoundChannel struct {
 	At     time.Time `json:"at" doc:"When the channel's newest event was accepted."`
 }
 
+// Ref names a channel.
 type Ref struct {
 	Name string `path:"name" doc:"The channel."`
-}
-
-func (svc *Service) declareListeners(r op.Router) {
-	svc.Find = op.Add(r, "recent-channels", "GET /api/channels", svc.findChannels, op.Needs(access.ChannelsRead),
-		"List recently active channels",
-		op.Details("Based on the newest 500 events on matching channels, or fewer if they exceed 4 MiB. The most recently active channel is first."))
-	svc.Presence = op.Add(r, "presence", "GET /api/channels/{name}/presence", svc.presence, op.Needs(access.ChannelsRead),
-		"List a channel's subscribers",
-		op.Details("Covers all nodes. Clients that subscribe to a pattern are not listed. If a node does not respond within 3 seconds, its clients are left out and partial is true."))
-	op.Add(r, "disconnect-user", "POST /api/users/{user}/disconnect", svc.disconnect, op.Needs(access.Admin),
-		"Disconnect a WebSocket user from all nodes",
-		op.Details("The user's tokens stay valid until they expire, unless you revoke them. To keep the user out, first stop your application from issuing new tokens."))
 }
 
 type userInput struct {
@@ -138,14 +129,14 @@ func (svc *Service) listenable(ctx context.Context, channel string) (Clients, er
 }
 
 // Listen returns a client token for subscribing to the channel over WebSocket. The token is valid for
-// [ListenFor], and is empty if the WebSocket server needs no token. Listen requires the same scopes as the
-// history operation.
+// [listenFor], and is empty if the WebSocket server needs no token. Listen requires the scope
+// channels:read.
 func (svc *Service) Listen(ctx context.Context, channel string) (event.Secret, error) {
 	return op.Run(ctx, svc.cfg.Audit, "history", op.Needs(access.ChannelsRead), func(ctx context.Context) (event.Secret, error) {
 		clients, err := svc.listenable(ctx, channel)
 		if err != nil {
 			return event.Secret{}, err
 		}
-		return clients.Token(op.CallerOf(ctx).Pseudonym(), channel, ListenFor)
+		return clients.Token(op.CallerOf(ctx).Pseudonym(), channel, listenFor)
 	})
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Filter is the filter for [Local.FindDeliveries]. Empty fields match everything.
+// Filter selects finished deliveries. Empty fields match everything.
 type Filter struct {
 	Channel     string        `query:"channel" doc:"Filters by channel."`
 	Integration string        `query:"integration" doc:"Filters by integration."`
@@ -33,6 +33,7 @@ type Filter struct {
 	op.Paging
 }
 
+// Ref names a delivery.
 type Ref struct {
 	ID string `path:"id" doc:"The delivery id: dlv_ followed by 32 hex digits."`
 }
@@ -46,15 +47,6 @@ type Traced struct {
 	Attempts []analytics.AttemptRow  `json:"attempts" nullable:"false" doc:"The requests sent to the vendor, oldest first."`
 	Receipts []analytics.ReceiptRow  `json:"receipts" nullable:"false" doc:"The statuses that the vendor reported for the message, in order and once each: sent, delivered, read or failed. Empty if the vendor reports none."`
 	Messages []analytics.MessageRow  `json:"messages,omitempty" doc:"For a delivery to a person: the distinct texts that were sent, oldest first. Only a caller who may read their weddings gets them."`
-}
-
-func (svc *Service) declareDeliveries(r op.Router) {
-	svc.Find = op.Add(r, "find-deliveries", "GET /api/deliveries", svc.findDeliveries, op.Needs(access.DeliveriesRead),
-		"Search finished deliveries, newest first",
-		op.Details(op.LagNote+" A replayed delivery appears once for each outcome."))
-	svc.Get = op.Add(r, "get-delivery", "GET /api/deliveries/{id}", svc.getDelivery, op.Needs(access.DeliveriesRead),
-		"Get a delivery with its attempts and receipts",
-		op.Details(op.LagNote))
 }
 
 func (svc *Service) findDeliveries(ctx context.Context, in *Filter) (*op.Page[analytics.DeliveryRow], error) {

@@ -3,7 +3,6 @@ package deliveries
 import (
 	"context"
 	"errors"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -15,14 +14,13 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// WaitingFilter is the filter for [Local.FindWaiting]. Empty fields match everything.
+// WaitingFilter selects pending deliveries. Empty fields match everything.
 type WaitingFilter struct {
 	Wedding     string `query:"wedding" doc:"Filters by any id of the wedding, or by part of the couple's name."`
 	Integration string `query:"integration" doc:"Filters by integration."`
@@ -59,15 +57,6 @@ func newWaitingDelivery(p *incidents.Pending) WaitingDelivery {
 		ID: p.ID, Integration: p.Integration, Vendor: p.Vendor, EventID: p.EventID, EventSeq: p.EventSeq, EventType: p.EventType, Channel: p.Channel,
 		AcceptedAt: p.AcceptedAt, HeldUntil: p.NotBefore, WeddingID: p.WeddingID, seq: p.Seq, recipient: p.Recipient,
 	}
-}
-
-func (svc *Service) declareWaiting(r op.Router) {
-	svc.FindWaiting = op.Add(r, "find-waiting", "GET /api/deliveries/waiting", svc.findWaiting, op.Needs(access.DeliveriesRead),
-		"Search pending deliveries, oldest first",
-		op.Details("Searches the 10,000 oldest pending deliveries, and omits those pending for less than a second. The data may be a few seconds old."))
-	svc.GiveUp = op.AddAction(r, "give-up-delivery", "POST /api/deliveries/{id}/give-up", svc.giveUp, op.Needs(access.DeadReplay),
-		"Make a pending delivery a dead letter", op.Responds(http.StatusAccepted),
-		op.Details("The deliveries behind it are then sent. The dead letter has the reason given_up, and can be replayed."))
 }
 
 func (svc *Service) seesPending(c op.Caller, p *incidents.Pending) bool {
@@ -178,7 +167,7 @@ func (in *WaitingFilter) selects(d *WaitingDelivery, ids []string) bool {
 	return in.Wedding == "" || slices.Contains(ids, d.WeddingID) || isNamed(d.Couple, in.Wedding)
 }
 
-// HoldsOf returns, by address, why a wedding's oldest pending delivery waits (get-wedding). An address without a To stands for all of
+// HoldsOf returns, by address, why a wedding's oldest pending delivery waits. An address without a To stands for all of
 // its integration's recipients. A hold has no texts, because those may quote a vendor. The caller must have read the wedding.
 func (svc *Service) HoldsOf(ctx context.Context, weddingID string) (map[tracking.Address]*event.Hold, error) {
 	return op.Run(ctx, svc.cfg.Audit, "get-wedding", op.ReadsWeddings(), func(ctx context.Context) (map[tracking.Address]*event.Hold, error) {

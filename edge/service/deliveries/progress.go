@@ -21,9 +21,17 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// MaxWait is the longest that one request can wait for deliveries. To wait longer, repeat the request.
+// Place is where an event is stored.
+type Place struct {
+	Channel   string `json:"channel"`
+	Seq       uint64 `json:"seq"`
+	Duplicate bool   `json:"duplicate,omitempty" doc:"True if the channel already had an event with this id."`
+}
+
 const (
-	MaxWait   = 30 * time.Second
+	// MaxWait is the longest that one request can wait for deliveries. To wait longer, repeat the request.
+	MaxWait = 30 * time.Second
+	// WaitParam is the query parameter that asks for such a wait.
 	WaitParam = "wait"
 )
 
@@ -45,13 +53,6 @@ type eventProgress struct {
 	Type     string  `json:"type"`
 	Channels []Place `json:"channels" nullable:"false" doc:"The channels that the event was published on."`
 	Settlement
-}
-
-func (svc *Service) declareProgress(r op.Router) {
-	op.Add(r, "event-progress", "GET /api/events/{id}", svc.eventProgress, op.Needs(access.DeliveriesRead),
-		"Get the delivery status of an event", op.Timeout(MaxWait+op.MaxWork),
-		op.Details("Shows whether each delivery is pending (with its last error and next attempt), delivered or dead-lettered. "+
-			"The status comes from the log. ClickHouse is needed only for older deliveries whose results the log no longer has."))
 }
 
 func (svc *Service) eventProgress(ctx context.Context, in *progressInput) (*eventProgress, error) {
@@ -78,7 +79,7 @@ func (svc *Service) eventProgress(ctx context.Context, in *progressInput) (*even
 	return &out, err
 }
 
-// ProgressOf is like follow, for events that were just published. It returns nil if wait is 0. It never fails,
+// ProgressOf returns the status of the deliveries of events that were just published. It returns nil if wait is 0. It never fails,
 // because an error would suggest that the publish itself had failed.
 func (svc *Service) ProgressOf(ctx context.Context, who *access.Caller, places []Place, wait time.Duration) *Settlement {
 	if wait == 0 {
@@ -158,6 +159,7 @@ func (svc *Service) recall(ctx context.Context, d *status.Progress) {
 	d.Outcome, d.Reason, d.Attempts, d.FinishedAt = rows[0].Outcome, rows[0].Reason, rows[0].Attempts, rows[0].FinishedAt
 }
 
+// ParseWait parses the parameter [WaitParam]. An empty text means no wait.
 func ParseWait(text string) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
@@ -167,10 +169,4 @@ func ParseWait(text string) (time.Duration, error) {
 		return 0, problem.New(problem.FieldInvalid, "wait %.60q must be a duration such as 10s, at most %v", text, MaxWait)
 	}
 	return wait, nil
-}
-
-type Place struct {
-	Channel   string `json:"channel"`
-	Seq       uint64 `json:"seq"`
-	Duplicate bool   `json:"duplicate,omitempty" doc:"True if the channel already had an event with this id."`
 }

@@ -2,15 +2,179 @@ package deliveries
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"maps"
+	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/priority"
+	"github.com/wedsync/wedsync/actors/queue/submit"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// ReplayedSought selects the replays for [Local.ReplayEnd].
+// Replayed is the result of replaying a dead letter.
+type Replayed struct {
+	Seq        uint64 `json:"seq" doc:"The sequence number of the dead letter, which has now been removed."`
+	Delivery   string `json:"delivery" doc:"The delivery id, which a replay does not change."`
+	Replay     int    `json:"replay" doc:"How many times the delivery has been replayed."`
+	Superseded bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets newer values of everything in it."`
+}
+
+// ReplayManyInputBody selects the dead letters to replay.
+type ReplayManyInputBody struct {
+	DeadFilter
+	After  uint64 `json:"after,omitempty" doc:"Includes only dead letters after this sequence number."`
+	Limit  int    `json:"limit,omitempty" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of dead letters to replay."`
+	DryRun bool   `json:"dryRun,omitempty" doc:"Lists the matching dead letters without replaying them."`
+}
+
+// ReplayedOne is the result of replaying one dead letter, or its expected result in a dry run.
+type ReplayedOne struct {
+	Seq         uint64 `json:"seq"`
+	Integration string `json:"integration"`
+	Delivery    string `json:"delivery"`
+	Reason      string `json:"reason" doc:"Why the delivery was dead-lettered."`
+	Problem     string `json:"problem,omitempty" doc:"Why the dead letter cannot be replayed. It is kept."`
+	Superseded  bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets newer values of everything in it. The dead letter is removed."`
+}
+
+// ReplayedMany is the result of replaying several dead letters.
+type ReplayedMany struct {
+	DryRun     bool          `json:"dryRun"`
+	Items      []ReplayedOne `json:"items" nullable:"false" doc:"Oldest first."`
+	Superseded int           `json:"superseded,omitempty" doc:"How many items were superseded and not sent."`
+	Next       uint64        `json:"next,omitempty" doc:"Pass this as after to continue. Omitted when there are no more."`
+}
+
+func (svc *Service) replayDead(ctx context.Context, in *DeadRef) (_ *Replayed, err error) {
+	owner := map[string]string(nil)
+	defer func() { svc.cfg.Audit.Record(ctx, owner, "dead.replay", strconv.FormatUint(in.Seq, 10), "", err) }()
+	b, err := svc.letter(ctx, in.Seq)
+	if err != nil {
+		return nil, err
+	}
+	owner = visible.OwnerOf(ctx, svc.cfg.Registry, b.Letter.Delivery.Integration)
+	done, err := svc.replay(ctx, in.Seq)
+	return &done, err
+}
+
+func (svc *Service) replay(ctx context.Context, seq uint64) (Replayed, error) {
+	d, err := svc.cfg.Engine.Replay(ctx, seq)
+	superseded := errors.Is(err, submit.ErrSuperseded)
+	var encode *contract.EncodeError
+	var settings *contract.SettingsError
+	switch {
+	case err == nil, superseded:
+		return Replayed{seq, d.ID, d.Replay, superseded}, nil
+	case errors.Is(err, journal.ErrNotFound):
+		return Replayed{}, noLetter(seq)
+	case errors.As(err, &encode), errors.As(err, &settings), errors.Is(err, contract.ErrUnsupported),
+		errors.Is(err, routing.ErrUnknown), errors.Is(err, submit.ErrPassedOver):
+		return Replayed{}, problem.New(problem.ReplayImpossible, "%s; fix that first, or discard the dead letter", strings.TrimPrefix(err.Error(), "actors: "))
+	}
+	return Replayed{}, err
+}
+
+func (svc *Service) replayMany(ctx context.Context, in *op.Body[ReplayManyInputBody]) (_ *ReplayedMany, err error) {
+	ctx = priority.NewContext(ctx, priority.Bulk)
+	out := ReplayedMany{DryRun: in.Body.DryRun, Items: []ReplayedOne{}}
+	if !out.DryRun {
+		defer func() { svc.auditReplays(ctx, in, out.Items, err) }()
+	}
+	found, next, err := svc.selectDead(ctx, in.Body.DeadFilter, in.Body.After, in.Body.Limit)
+	if err != nil {
+		return nil, err
+	}
+	out.Next = next
+	late := superseded(found)
+	for i, b := range found {
+		l := b.Letter
+		out.Items = append(out.Items, ReplayedOne{Seq: b.Seq, Integration: l.Delivery.Integration, Delivery: l.Delivery.ID, Reason: l.Reason, Superseded: late[i]})
+	}
+	for _, last := range []bool{false, true} { // replay the newest first, so that the engine sees the others as superseded
+		for i := range out.Items {
+			if late[i] == last && !out.DryRun {
+				if err := svc.replayOne(ctx, &out.Items[i]); err != nil {
+					return nil, err
+				}
+			}
+		}
+	}
+	for i := range out.Items {
+		if out.Items[i].Superseded {
+			out.Superseded++
+		}
+	}
+	return &out, nil
+}
+
+// superseded reports, for each dead letter, whether a later one in the list replaces it.
+func superseded(letters []journal.StoredDeadLetter) []bool {
+	type about struct{ integration, recipient, channel string }
+	late, of := make([]bool, len(letters)), map[about][]int{}
+	keyOf := func(d *event.Delivery) about { return about{d.Integration, d.Recipient, d.Channel} }
+	for i := range slices.Backward(letters) { // newest first, because it is the most likely to supersede
+		key := keyOf(&letters[i].Letter.Delivery)
+		of[key] = append(of[key], i)
+	}
+	for i, b := range letters {
+		late[i] = slices.ContainsFunc(of[keyOf(&b.Letter.Delivery)], func(other int) bool { return actors.Supersedes(letters[other].Letter, b.Letter) })
+	}
+	return late
+}
+
+// replayOne replays a dead letter and stores the result in one. It returns only errors that are not specific
+// to this dead letter.
+func (svc *Service) replayOne(ctx context.Context, one *ReplayedOne) error {
+	done, err := svc.replay(ctx, one.Seq)
+	switch one.Superseded = done.Superseded; {
+	case err == nil:
+	case op.ProblemOf(err).Code == problem.ReplayImpossible, op.ProblemOf(err).Code == problem.DeadLetterUnknown:
+		one.Problem = op.ProblemOf(err).Detail
+	default:
+		return err
+	}
+	return nil
+}
+
+// auditReplays writes one audit record per integration, because each may have a different owner.
+func (svc *Service) auditReplays(ctx context.Context, in *op.Body[ReplayManyInputBody], items []ReplayedOne, err error) {
+	count := map[string]int{}
+	for _, item := range items {
+		count[item.Integration]++
+	}
+	if len(items) == 0 {
+		count[in.Body.Integration] = 0
+	}
+	for _, id := range slices.Sorted(maps.Keys(count)) {
+		svc.cfg.Audit.Record(ctx, visible.OwnerOf(ctx, svc.cfg.Registry, id), "dead.replay_many", id, fmt.Sprintf("%d dead letters%s", count[id], in.Body.auditText()), err)
+	}
+}
+
+// auditText describes the filter for an audit record. It omits the integration and truncates each value.
+func (f *DeadFilter) auditText() string {
+	var b strings.Builder
+	for _, part := range [][2]string{
+		{"vendor", f.Vendor}, {"reason", f.Reason}, {"type", f.Type}, {"channel", f.Channel}, {"since", f.Since}, {"until", f.Until},
+	} {
+		if part[1] != "" {
+			fmt.Fprintf(&b, ", %s %.80q", part[0], part[1])
+		}
+	}
+	return b.String()
+}
+
+// ReplayedSought selects the replays for [Service.ReplayEnd].
 type ReplayedSought struct {
 	Deliveries []string // delivery ids, in full or shortened by ShortID
 	After      uint64   // the highest sequence number among the replayed dead letters
@@ -25,7 +189,7 @@ type ReplayEnd struct {
 	Failed  map[string]int // replays that failed again, by reason
 }
 
-// ReplayEnd returns the status of replays. It requires the same scopes as list-dead-letters.
+// ReplayEnd returns the status of replays. It requires the scope for reading dead letters.
 func (svc *Service) ReplayEnd(ctx context.Context, what ReplayedSought) (ReplayEnd, error) {
 	return op.Run(ctx, svc.cfg.Audit, "list-dead-letters", op.Needs(access.DeadRead), func(ctx context.Context) (ReplayEnd, error) { return svc.replayEnd(ctx, what) })
 }
@@ -67,8 +231,8 @@ func (svc *Service) replayEnd(ctx context.Context, what ReplayedSought) (end Rep
 	return end, nil
 }
 
-// DeadCounts returns the number of dead letters of each integration that the caller can access. It has the requirements of
-// list-dead-letters.
+// DeadCounts returns the number of dead letters of each integration that the caller can access. It requires the scope
+// for reading them.
 func (svc *Service) DeadCounts(ctx context.Context) (map[string]uint64, error) {
 	return op.Run(ctx, svc.cfg.Audit, "list-dead-letters", op.Needs(access.DeadRead), func(ctx context.Context) (map[string]uint64, error) {
 		counts, err := svc.cfg.Log.DeadCounts(ctx)

@@ -3,6 +3,7 @@ package deliveries
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -14,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 )
 
@@ -64,10 +66,10 @@ type Service struct {
 	Replay      op.Func[DeadRef, Replayed]
 	ReplayMany  op.Func[op.Body[ReplayManyInputBody], ReplayedMany]
 	Discard     op.Action[DeadRef]
-	FindWaiting op.Func[WaitingFilter, op.Page[WaitingDelivery]]
-	GiveUp      op.Action[Ref]
 	Find        op.Func[Filter, op.Page[analytics.DeliveryRow]]
 	Get         op.Func[Ref, Traced]
+	FindWaiting op.Func[WaitingFilter, op.Page[WaitingDelivery]]
+	GiveUp      op.Action[Ref]
 
 	cfg Config
 }
@@ -75,9 +77,39 @@ type Service struct {
 // New declares the operations in set.
 func New(set *op.Set, cfg Config) *Service {
 	svc := &Service{cfg: cfg}
-	svc.declareDead(set.Under("dead letters"))
-	svc.declareDeliveries(set.Under("deliveries"))
-	svc.declareProgress(set.Under("deliveries"))
-	svc.declareWaiting(set.Under("deliveries"))
+	r := set.Under("dead letters")
+	svc.DeadLetters = op.Add(r, "list-dead-letters", "GET /api/dead-letters", svc.listDead, op.Needs(access.DeadRead),
+		"List dead letters, oldest first",
+		op.Details("Request bodies and event payloads are omitted. Get a single dead letter to see them."))
+	svc.DeadLetter = op.Add(r, "get-dead-letter", "GET /api/dead-letters/{seq}", svc.getDead, op.Needs(access.DeadRead),
+		"Get a dead letter with its event, request body and attempts",
+		op.Details("The integration's secrets are masked. On the planner's channels, the payload and the body require the scope weddings:read."))
+	svc.Replay = op.Add(r, "replay-dead-letter", "POST /api/dead-letters/{seq}/replay", svc.replayDead, op.Needs(access.DeadReplay),
+		"Replay a dead letter, in order and with the same idempotency id", op.Responds(http.StatusAccepted))
+	svc.ReplayMany = op.Add(r, "replay-dead-letters", "POST /api/dead-letters/replay", svc.replayMany, op.Needs(access.DeadReplay),
+		"Replay multiple dead letters, oldest first", op.Responds(http.StatusAccepted),
+		op.Details("Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem."))
+	svc.Discard = op.AddAction(r, "discard-dead-letter", "DELETE /api/dead-letters/{seq}", svc.discardDead, op.Needs(access.DeadReplay),
+		"Discard a dead letter")
+
+	r = set.Under("deliveries")
+	svc.Find = op.Add(r, "find-deliveries", "GET /api/deliveries", svc.findDeliveries, op.Needs(access.DeliveriesRead),
+		"Search finished deliveries, newest first",
+		op.Details(op.LagNote+" A replayed delivery appears once for each outcome."))
+	svc.Get = op.Add(r, "get-delivery", "GET /api/deliveries/{id}", svc.getDelivery, op.Needs(access.DeliveriesRead),
+		"Get a delivery with its attempts and receipts",
+		op.Details(op.LagNote))
+
+	op.Add(r, "event-progress", "GET /api/events/{id}", svc.eventProgress, op.Needs(access.DeliveriesRead),
+		"Get the delivery status of an event", op.Timeout(MaxWait+op.MaxWork),
+		op.Details("Shows whether each delivery is pending (with its last error and next attempt), delivered or dead-lettered. "+
+			"The status comes from the log. ClickHouse is needed only for older deliveries whose results the log no longer has."))
+
+	svc.FindWaiting = op.Add(r, "find-waiting", "GET /api/deliveries/waiting", svc.findWaiting, op.Needs(access.DeliveriesRead),
+		"Search pending deliveries, oldest first",
+		op.Details("Searches the 10,000 oldest pending deliveries, and omits those pending for less than a second. The data may be a few seconds old."))
+	svc.GiveUp = op.AddAction(r, "give-up-delivery", "POST /api/deliveries/{id}/give-up", svc.giveUp, op.Needs(access.DeadReplay),
+		"Make a pending delivery a dead letter", op.Responds(http.StatusAccepted),
+		op.Details("The deliveries behind it are then sent. The dead letter has the reason given_up, and can be replayed."))
 	return svc
 }

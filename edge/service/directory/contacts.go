@@ -4,18 +4,29 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
+
+// ContactChange lists the fields of a contact to change. An empty value clears a field.
+type ContactChange struct {
+	Name       *string                    `json:"name,omitempty" maxLength:"200"`
+	Role       *string                    `json:"role,omitempty" maxLength:"80"`
+	Language   *string                    `json:"language,omitempty" maxLength:"35"`
+	TimeZone   *string                    `json:"timeZone,omitempty" maxLength:"64"`
+	QuietHours *contacts.Hours            `json:"quietHours,omitempty" doc:"An empty object removes them."`
+	Prefers    *string                    `json:"prefers,omitempty" maxLength:"32" doc:"The kind of one of the addresses, such as email."`
+	Addresses  *[]contacts.ContactAddress `json:"addresses,omitempty" doc:"Replaces the list. An address that the contact already has keeps its settings."`
+}
 
 type listContactsInput struct {
 	Query string `query:"q" maxLength:"254" doc:"Words from the name, role, owner or addresses, or one address in any spelling. Case and accents are ignored."`
@@ -24,38 +35,22 @@ type listContactsInput struct {
 	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
+// Ref names a contact.
 type Ref struct {
 	ID string `path:"id" doc:"The contact."`
 }
 
+// DeleteInput names the contact to delete.
 type DeleteInput struct {
 	ID      string `path:"id" doc:"The contact."`
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to delete."`
 }
 
+// ChangeInput names a contact and its changes.
 type ChangeInput struct {
 	ID      string `path:"id" doc:"The contact."`
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to change."`
 	Body    ContactChange
-}
-
-func (svc *Service) declareContacts(r op.Router) {
-	const bound = " An API key that is bound to an owner can add an address only at an account of that owner."
-	op.Add(r, "list-contacts", "GET /api/contacts", svc.listContacts, op.Needs(access.ContactsRead),
-		"List or search contacts",
-		op.Details("An API key that is bound to an owner sees only that owner's contacts."))
-	svc.Get = op.Add(r, "get-contact", "GET /api/contacts/{id}", svc.getContact, op.Needs(access.ContactsRead),
-		"Get a contact", tagged())
-	svc.Create = op.Add(r, "create-contact", "POST /api/contacts", svc.createContact, op.Needs(access.ContactsWrite),
-		"Create a contact", tagged(), op.Responds(http.StatusCreated),
-		op.Details("Each address gets the events on the owner's channels, through an account in portal.accounts. An owner has one contact."+bound))
-	svc.Change = op.Add(r, "change-contact", "PATCH /api/contacts/{id}", svc.changeContact, op.Needs(access.ContactsWrite),
-		"Change a contact", tagged(),
-		op.Details("Fields that are left out keep their values."+bound))
-	svc.Put = op.AddAction(r, "change-contact", op.NoRoute, svc.putContact, op.Needs(access.ContactsWrite), "")
-	svc.Delete = op.AddAction(r, "delete-contact", "DELETE /api/contacts/{id}", svc.deleteContact, op.Needs(access.ContactsWrite),
-		"Remove a contact and its addresses",
-		op.Details("Their pending deliveries are skipped. The owner's weddings and systems remain, and so does what an admin has set up."))
 }
 
 // Editor describes the caller to the contacts. detail explains their writes in the audit log.
@@ -87,7 +82,7 @@ func (svc *Service) getContact(ctx context.Context, in *Ref) (*contacts.Contact,
 	if !ok {
 		return contactResponse(in.ID, c, contacts.ErrNotFound)
 	}
-	return contactResponse(in.ID, c, nil)
+	return &c, nil
 }
 
 // contactResponse converts the result of an operation on a contact.
@@ -200,6 +195,19 @@ func (svc *Service) Prefer(ctx context.Context, kind string) error {
 	return op.Err(svc.changeContact(ctx, &ChangeInput{ID: registry.ContactID(op.CallerOf(ctx).Owner()), Body: ContactChange{Prefers: &kind}}))
 }
 
+// ParseOwner reads an owner such as venueId=7. A bare ID, such as 42, is a supplier's.
+func ParseOwner(text string) facts.Owner {
+	if !strings.Contains(text, "=") {
+		return facts.Owner{facts.SupplierVar: text}
+	}
+	owner := facts.Owner{}
+	for pair := range strings.SplitSeq(text, ",") {
+		name, value, _ := strings.Cut(pair, "=")
+		owner[name] = value
+	}
+	return owner
+}
+
 // OwnedBy returns an owner with an agency's form of each ID.
 func OwnedBy(agency string, owner facts.Owner) facts.Owner {
 	owner = maps.Clone(owner)
@@ -218,4 +226,29 @@ func NewOwner(ctx context.Context, wanted facts.Owner) facts.Owner {
 	maps.Copy(owner, op.CallerOf(ctx).Owner())
 	maps.Copy(owner, wanted)
 	return owner
+}
+
+// Reaches reports whether one of the accounts can send to a kind of address.
+func (svc *Service) Reaches(ctx context.Context, kind event.AddressKind) bool {
+	return slices.ContainsFunc(svc.Accounts(svc.cfg.Settings.OfCaller(ctx).Accounts...), func(a contacts.Account) bool { return a.Address == kind })
+}
+
+// AccountVendor returns the vendor of an account, which is an integration that can notify owners. It returns
+// "" if the integration is missing, disabled or not usable as an account. It does not check access, so id
+// must come from the caller's invitation.
+func (svc *Service) AccountVendor(id string) string {
+	if all := svc.Accounts(id); len(all) > 0 {
+		return all[0].Vendor
+	}
+	return ""
+}
+
+// Accounts returns those of some integrations that can notify owners. Like [Service.AccountVendor], it does not check access.
+func (svc *Service) Accounts(ids ...string) []contacts.Account {
+	return svc.cfg.Contacts.Accounts(ids...)
+}
+
+// AddressKinds returns the kinds of contact methods that can be added to a participant. It checks no scopes.
+func (svc *Service) AddressKinds(ctx context.Context) []string {
+	return lists.Distinct(lists.Map(svc.Accounts(svc.cfg.Settings.OfCaller(ctx).Accounts...), func(a contacts.Account) string { return a.Kind }))
 }

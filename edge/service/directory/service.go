@@ -2,7 +2,10 @@
 package directory
 
 import (
+	"net/http"
+
 	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/settings"
@@ -33,7 +36,23 @@ type Service struct {
 // New declares the operations in set.
 func New(set *op.Set, cfg Config) *Service {
 	svc := &Service{cfg: cfg}
-	svc.declareContacts(set.Under("contacts"))
+	r := set.Under("contacts")
+	const bound = " An API key that is bound to an owner can add an address only at an account of that owner."
+	op.Add(r, "list-contacts", "GET /api/contacts", svc.listContacts, op.Needs(access.ContactsRead),
+		"List or search contacts",
+		op.Details("An API key that is bound to an owner sees only that owner's contacts."))
+	svc.Get = op.Add(r, "get-contact", "GET /api/contacts/{id}", svc.getContact, op.Needs(access.ContactsRead),
+		"Get a contact", tagged())
+	svc.Create = op.Add(r, "create-contact", "POST /api/contacts", svc.createContact, op.Needs(access.ContactsWrite),
+		"Create a contact", tagged(), op.Responds(http.StatusCreated),
+		op.Details("Each address gets the events on the owner's channels, through an account in portal.accounts. An owner has one contact."+bound))
+	svc.Change = op.Add(r, "change-contact", "PATCH /api/contacts/{id}", svc.changeContact, op.Needs(access.ContactsWrite),
+		"Change a contact", tagged(),
+		op.Details("Fields that are left out keep their values."+bound))
+	svc.Put = op.AddAction(r, "change-contact", op.NoRoute, svc.putContact, op.Needs(access.ContactsWrite), "")
+	svc.Delete = op.AddAction(r, "delete-contact", "DELETE /api/contacts/{id}", svc.deleteContact, op.Needs(access.ContactsWrite),
+		"Remove a contact and its addresses",
+		op.Details("Their pending deliveries are skipped. The owner's weddings and systems remain, and so does what an admin has set up."))
 	return svc
 }
 

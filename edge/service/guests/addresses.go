@@ -29,12 +29,12 @@ func (t *Told) claim(ctx context.Context) (contacts.Claim, map[string]string, er
 	return contacts.Claim{Integration: t.ID, Account: t.Account, Address: t.Address, Language: t.Language, TimeZone: t.TimeZone}, in.Owner, err
 }
 
-// SendCode sends a verification code to an address. It requires the same scopes as create-integration. The
+// SendCode sends a verification code to an address. It requires the scope integrations:write. The
 // account belongs to the planner and access to it is not checked, so it must come from the caller's
 // invitation.
 func (svc *Service) SendCode(ctx context.Context, t Told, code, help string) (event.Attempt, error) {
 	return op.Run(ctx, svc.cfg.Audit, "create-integration", op.Needs(access.IntegrationsWrite), func(ctx context.Context) (none event.Attempt, err error) {
-		defer func() { svc.cfg.Audit.Record(ctx, nil, "portal.code", t.Account, "", err) }()
+		defer svc.cfg.Audit.Finish(ctx, "portal.code", t.Account, "", &err)
 		claim, owner, err := t.claim(ctx)
 		if err != nil {
 			return none, err
@@ -60,14 +60,14 @@ func (svc *Service) ConfirmAddress(ctx context.Context, t Told, patterns []strin
 	})
 }
 
-// Subscriptions returns the caller's addresses, with their preferences. It requires the same scopes as list-integrations.
+// Subscriptions returns the caller's addresses, with their preferences. It requires the scope integrations:read.
 func (svc *Service) Subscriptions(ctx context.Context) ([]contacts.Subscription, error) {
 	return op.Run(ctx, svc.cfg.Audit, "list-integrations", op.Needs(access.IntegrationsRead), func(ctx context.Context) ([]contacts.Subscription, error) {
 		return svc.cfg.Contacts.Subscriptions(svc.cfg.Directory.Editor(ctx, ""), op.CallerOf(ctx).Owner()), nil
 	})
 }
 
-// OwnContact returns the caller's contact, which is zero if there is none. It requires the same scopes as list-integrations.
+// OwnContact returns the caller's contact, which is zero if there is none. It requires the scope integrations:read.
 func (svc *Service) OwnContact(ctx context.Context) (contacts.Contact, error) {
 	return op.Run(ctx, svc.cfg.Audit, "list-integrations", op.Needs(access.IntegrationsRead), func(ctx context.Context) (contacts.Contact, error) {
 		return svc.cfg.Contacts.Of(svc.cfg.Directory.Editor(ctx, ""), op.CallerOf(ctx).Owner()), nil
@@ -82,7 +82,7 @@ func (svc *Service) Prefer(ctx context.Context, kind string) error {
 }
 
 // Subscribe sends one of the caller's addresses or systems the events from exactly the given channel patterns. It
-// requires the same scopes as create-mapping and put-integration.
+// requires the scopes mappings:write and integrations:write.
 func (svc *Service) Subscribe(ctx context.Context, id string, patterns []string, w contacts.Preferences) error {
 	return svc.withMappings(ctx, id, func(ctx context.Context, in event.Integration) error {
 		return svc.cfg.Contacts.Subscribe(ctx, svc.cfg.Directory.Editor(ctx, ""), in, patterns, w)
@@ -90,7 +90,7 @@ func (svc *Service) Subscribe(ctx context.Context, id string, patterns []string,
 }
 
 // Unsubscribe deletes one of the caller's addresses or systems, with its mappings. It has the same requirements as
-// [Local.Subscribe].
+// [Service.Subscribe].
 func (svc *Service) Unsubscribe(ctx context.Context, id string) error {
 	return svc.withMappings(ctx, id, func(ctx context.Context, in event.Integration) error {
 		return svc.cfg.Contacts.Disconnect(ctx, svc.cfg.Directory.Editor(ctx, ""), in)

@@ -9,14 +9,14 @@ import (
 	"github.com/wedsync/wedsync/edge/service/integrations"
 )
 
-// PageFor is like PageOf, for the messages of an agency.
+// PageFor returns the branding of the pages that an integration's messages link to. agency may be empty.
 func (svc *Service) PageFor(agency, integration string) PortalPage {
 	e, ok := svc.cfg.Registry.Lookup(integration)
 	if !ok {
 		return PortalPage{}
 	}
 	settings := integrations.SettingTexts(e.Integration.Settings)
-	page := svc.AgencyPage(agency, PortalPage{Language: settings["language"]})
+	page := svc.agencyPage(agency, PortalPage{Language: settings["language"]})
 	if account, ok := svc.cfg.Registry.Lookup(e.Integration.Account); ok {
 		settings = integrations.SettingTexts(account.Integration.Settings)
 	}
@@ -47,8 +47,8 @@ func (svc *Service) ZoneFor(integration string) *time.Location {
 	return fact.Location(name)
 }
 
-// AgencyPage fills in what a page lacks from an agency's settings. It checks no permissions.
-func (svc *Service) AgencyPage(agency string, page PortalPage) PortalPage {
+// agencyPage fills in what a page lacks from an agency's settings. It checks no permissions.
+func (svc *Service) agencyPage(agency string, page PortalPage) PortalPage {
 	if !svc.cfg.Settings.HasAgency(agency) {
 		return page
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -16,6 +15,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
@@ -54,6 +56,7 @@ type PortalPage struct {
 // linkChannels is the number of patterns that a link can have.
 const linkChannels = 32
 
+// PortalLinkInput describes the link to create.
 type PortalLinkInput struct {
 	Body struct {
 		Owner    map[string]string `json:"owner" doc:"The owner to sign in, such as supplierId=42."`
@@ -82,6 +85,7 @@ func (in *PortalLinkInput) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
+// PortalLink opens the portal once.
 type PortalLink struct {
 	URL       string    `json:"url" doc:"A single-use URL that opens the portal in a tab or a frame."`
 	ExpiresAt time.Time `json:"expiresAt" doc:"When the link expires. The session that it starts can last longer."`
@@ -93,18 +97,9 @@ type EndPortalInputBody struct {
 	KeepCalendar bool              `json:"keepCalendar,omitempty" doc:"Keeps the owner's calendar URL working. By default, it is revoked too."`
 }
 
+// EndedPortal is the result of revoking an owner's access to the portal.
 type EndedPortal struct {
 	Ended int `json:"ended" doc:"The number of sessions and unused links that were revoked."`
-}
-
-func (svc *Service) declarePortal(r op.Router) {
-	svc.CreateLink = op.Add(r, "create-portal-link", "POST /api/portal-links", svc.createPortalLink, op.Needs(access.PortalsWrite),
-		"Create a portal link for a supplier or couple", op.Responds(http.StatusCreated), op.ReturnsSecret,
-		op.Details("The link works once, expires after ten minutes and needs no API key. The session lasts at most twelve hours, and ends earlier if the key that created the link is revoked or expires. "+
-			"The link's channels immediately replace those of the owner's earlier links: in open sessions, in the calendar and in the owner's mappings."))
-	svc.EndVisits = op.Add(r, "end-portal-visits", "POST /api/portal-links/revoke", svc.endPortalVisits, op.Needs(access.PortalsWrite),
-		"Revoke an owner's portal sessions, unused links and calendar URL",
-		op.Details("The owner's integrations, mappings and API keys are not affected. See docs/build/portal.md for how to cut a supplier off completely."))
 }
 
 func (svc *Service) createPortalLink(ctx context.Context, in *PortalLinkInput) (_ *PortalLink, err error) {
@@ -116,7 +111,7 @@ func (svc *Service) createPortalLink(ctx context.Context, in *PortalLinkInput) (
 	} else if err := svc.checkAccounts(ctx, page.Accounts); err != nil {
 		return nil, err
 	}
-	page = svc.AgencyPage(event.AgencyOf(owner), page)
+	page = svc.agencyPage(event.AgencyOf(owner), page)
 	if err := page.check(); err != nil {
 		return nil, err
 	}
@@ -251,4 +246,26 @@ func (svc *Service) replaceChannels(ctx context.Context, link *access.Invitation
 		return err
 	}
 	return svc.cfg.Contacts.Withdraw(ctx, by, link.Caller()) // an open session may have added a mapping in the meantime
+}
+
+// linksMailed limits the weddings in a mail with links.
+const linksMailed = 12
+
+// WeddingsOf returns the next weddings at which one of w's participants works for the same agency. It checks no permissions.
+func (svc *Service) WeddingsOf(ctx context.Context, w *wedding.Wedding, p *team.Participant) ([]*wedding.Entry, error) {
+	yesterday := svc.cfg.Now().AddDate(0, 0, -1).Format(time.DateOnly)
+	return svc.cfg.Weddings.Find(ctx, wedding.Query{Owner: p.Owner, Limit: linksMailed, Match: func(e *wedding.Entry) bool {
+		return e.Private == "" && e.Agency == w.Agency && cmp.Or(e.Day(), yesterday) >= yesterday
+	}})
+}
+
+// MailLinks sends a participant the links to her weddings, as a text in the given language. It checks no permissions.
+func (svc *Service) MailLinks(ctx context.Context, to tracking.Method, language, text string) error {
+	e, ok := svc.cfg.Registry.Lookup(to.Integration)
+	if !ok {
+		return errors.New("the contact method no longer exists")
+	}
+	own := &e.Integration
+	in := event.Integration{ID: "links", Account: cmp.Or(own.Account, own.ID), Owner: own.Owner, ChargedTo: own.ChargedTo}
+	return svc.cfg.Integrations.Mail(ctx, in, map[string]string{"to": to.Contact, "language": language}, event.TypeWeddingLinks, map[string]string{"notes": text})
 }

@@ -3,6 +3,7 @@ package guests
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -51,6 +52,13 @@ type Service struct {
 // New declares the operations in set.
 func New(set *op.Set, cfg Config) *Service {
 	svc := &Service{cfg: cfg}
-	svc.declarePortal(set.Under("portal"))
+	r := set.Under("portal")
+	svc.CreateLink = op.Add(r, "create-portal-link", "POST /api/portal-links", svc.createPortalLink, op.Needs(access.PortalsWrite),
+		"Create a portal link for a supplier or couple", op.Responds(http.StatusCreated), op.ReturnsSecret,
+		op.Details("The link works once, expires after ten minutes and needs no API key. The session lasts at most twelve hours, and ends earlier if the key that created the link is revoked or expires. "+
+			"The link's channels immediately replace those of the owner's earlier links: in open sessions, in the calendar and in the owner's mappings."))
+	svc.EndVisits = op.Add(r, "end-portal-visits", "POST /api/portal-links/revoke", svc.endPortalVisits, op.Needs(access.PortalsWrite),
+		"Revoke an owner's portal sessions, unused links and calendar URL",
+		op.Details("The owner's integrations, mappings and API keys are not affected. See docs/build/portal.md for how to cut a supplier off completely."))
 	return svc
 }

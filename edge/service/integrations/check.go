@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"net/url"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -35,12 +39,6 @@ type checkReport struct {
 	Refused []refused `json:"refused" nullable:"false" doc:"Empty if everything is valid."`
 }
 
-func (svc *Service) declareCheck(r op.Router) {
-	op.Add(r, "check-configuration", "POST /api/check", svc.checkConfiguration, op.Needs(access.IntegrationsRead, access.MappingsRead),
-		"Validate integrations and mappings", op.ReadOnly, op.MaxBody(16<<20),
-		op.Details("Returns the errors that storing each integration, its secrets and each mapping would produce. Nothing is stored."))
-}
-
 func (svc *Service) checkConfiguration(ctx context.Context, in *checkInput) (*checkReport, error) {
 	out := checkReport{Refused: []refused{}}
 	note := func(kind, id string, err error) {
@@ -62,7 +60,7 @@ func (svc *Service) checkConfiguration(ctx context.Context, in *checkInput) (*ch
 	return &out, nil
 }
 
-// checkIntegration returns the error that put-integration and set-secrets would return if the mappings in beside were stored.
+// checkIntegration returns the error that storing an integration and its secrets would return if the mappings in beside were stored.
 func (svc *Service) checkIntegration(ctx context.Context, in event.Integration, secrets map[string]event.Secret, beside []mappings.Mapping) error {
 	c := op.CallerOf(ctx)
 	if err := op.Allow(c.Caller, access.IntegrationsWrite); err != nil {
@@ -85,17 +83,7 @@ func (svc *Service) checkIntegration(ctx context.Context, in event.Integration, 
 	return cmp.Or(svc.cfg.Registry.Check(in, secrets), svc.checkExposure(c, &in, beside))
 }
 
-// mayPut is like checkPut, but also returns an error if the caller cannot store an integration under the id. A
-// restricted caller can only replace one.
-func (svc *Service) mayPut(c op.Caller, id, body, ifMatch string, revision *uint64) error {
-	err := op.CheckPut(id, body, ifMatch, revision)
-	if err == nil && !visible.Reachable(svc.cfg.Registry, c, id) {
-		return visible.NoIntegration(id)
-	}
-	return err
-}
-
-// Checked is the input of [Local.Check].
+// Checked is the input of [Service.Check].
 type Checked struct {
 	ID       string // an existing integration, or "" for a new one
 	Vendor   string // used only for a new integration
@@ -103,8 +91,7 @@ type Checked struct {
 	Secrets  map[string]event.Secret // override the stored secrets
 }
 
-// Check returns the missing or invalid settings and secrets, without storing anything. It requires the same
-// scopes as put-integration.
+// Check returns the missing or invalid settings and secrets, without storing anything. It requires the scope integrations:write.
 func (svc *Service) Check(ctx context.Context, in Checked) ([]problem.Field, error) {
 	return op.Run(ctx, svc.cfg.Audit, "put-integration", op.Needs(access.IntegrationsWrite), func(ctx context.Context) ([]problem.Field, error) {
 		if in.ID != "" {
@@ -125,4 +112,52 @@ func (svc *Service) Check(ctx context.Context, in Checked) ([]problem.Field, err
 		_, err = vendor.Connect(event.Integration{Vendor: in.Vendor, Settings: in.Settings}, secrets)
 		return connectProblems(err), nil
 	})
+}
+
+// Prefixes of the form fields for a vendor's settings and secrets. Problems use the same field names.
+const (
+	SettingField = "settings."
+	SecretField  = "secrets."
+)
+
+// SettingTexts converts an integration's settings to form values, by name.
+func SettingTexts(settings json.RawMessage) map[string]string {
+	var values map[string]json.RawMessage
+	texts := map[string]string{}
+	_ = json.Unmarshal(settings, &values) // anything but an object has no values
+	for name, raw := range values {
+		texts[name] = input.PlainValue(raw)
+	}
+	return texts
+}
+
+// SettingsOf reads an integration's settings from a form. Empty fields are omitted, so that their defaults
+// apply. A value that is a JSON object is stored as an object.
+func SettingsOf(form url.Values, fields []contract.Field) json.RawMessage {
+	values := map[string]any{}
+	for _, f := range fields {
+		text := strings.TrimSpace(form.Get(SettingField + f.Name))
+		switch {
+		case text == "":
+		case f.Lines:
+			values[f.Name] = strings.ReplaceAll(text, "\r\n", "\n") // browsers send CRLF
+		case text[0] == '{' && json.Valid([]byte(text)):
+			values[f.Name] = json.RawMessage(text)
+		default:
+			values[f.Name] = text
+		}
+	}
+	settings, _ := json.Marshal(values) // cannot fail: only strings and valid JSON
+	return settings
+}
+
+// SecretsOf reads the non-empty secrets from a form.
+func SecretsOf(form url.Values, fields []contract.Field) map[string]event.Secret {
+	values := map[string]event.Secret{}
+	for _, f := range fields {
+		if text := strings.TrimSpace(form.Get(SecretField + f.Name)); text != "" {
+			values[f.Name] = event.SecretOf(text)
+		}
+	}
+	return values
 }

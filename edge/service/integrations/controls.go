@@ -14,12 +14,12 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// PauseInput names the integration to pause.
 type PauseInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Body PauseInputBody
@@ -30,22 +30,14 @@ type PauseInputBody struct {
 	Reason string `json:"reason" minLength:"1" maxLength:"500" doc:"The reason for the pause, shown to other admins."`
 }
 
-type TestInput struct {
-	ID   string `path:"id" doc:"The integration."`
-	Body TestInputBody
-}
-
-// TestInputBody is the body of a [TestInput].
-type TestInputBody struct {
-	Type string `json:"type,omitempty" doc:"The event type of the sample; see /api/vendors. Default: the vendor's first sample."`
-}
-
+// SecretsInput has new values for an integration's secrets.
 type SecretsInput struct {
 	ID string `path:"id" doc:"The integration."`
 	Overlap
 	Body map[string]event.Secret `doc:"New values by name. Omitted secrets are unchanged. An empty value removes the secret."`
 }
 
+// RotateInput names the secret to generate.
 type RotateInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Name string `path:"name" doc:"The secret, such as signing."`
@@ -84,46 +76,10 @@ func (svc *Service) replaceSecrets(ctx context.Context, id string, values map[st
 	return svc.cfg.Registry.RetireSecretsAt(ctx, id, at)
 }
 
+// MadeSecret is a generated secret.
 type MadeSecret struct {
 	Name   string `json:"name"`
 	Secret string `json:"secret" doc:"Enter this value in the vendor's system. It is shown only once."`
-}
-
-type HealthFilter struct {
-	After string      `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
-	Limit int         `query:"limit" default:"1000" minimum:"1" maximum:"20000" doc:"The maximum number of items to return."`
-	State event.State `query:"state" doc:"Filters by state."`
-}
-
-func (svc *Service) declareControls(r op.Router) {
-	svc.Pause = op.Add(r, "pause-integration", "POST /api/integrations/{id}/pause", svc.pause, op.Needs(access.IntegrationsWrite),
-		"Pause an integration and queue its deliveries", tagged())
-	svc.Resume = op.Add(r, "resume-integration", "POST /api/integrations/{id}/resume", svc.resume, op.Needs(access.IntegrationsWrite),
-		"Resume an integration, starting with its pending deliveries", tagged())
-	svc.ResetBreaker = op.Add(r, "reset-breaker", "POST /api/integrations/{id}/reset-breaker", svc.resetBreaker, op.Needs(access.IntegrationsWrite),
-		"Close the circuit breaker and retry pending deliveries now")
-	svc.Reinstate = op.Add(r, "reinstate-integration", "POST /api/integrations/{id}/reinstate", svc.reinstate, op.Needs(access.IntegrationsWrite),
-		"Reinstate a suspended integration")
-	svc.Test = op.Add(r, "test-integration", "POST /api/integrations/{id}/test", svc.test, op.Needs(access.IntegrationsWrite),
-		"Send a sample event to the vendor and return the result",
-		op.Details("The vendor receives a real message whose event id begins with test-. The message bypasses the integration's circuit breaker, rate limits and pause, and is not recorded as a delivery. "+
-			"If the integration shares an account, the message obeys that account's state and rate limit, and counts toward the owner's message budget."))
-	svc.TestMailbox = op.Add(r, "test-mailbox", "POST /api/integrations/{id}/test-mailbox", svc.testMailbox, op.Needs(access.IntegrationsWrite),
-		"Send a mail to an account's own address, and wait for it in the account's mailbox", op.Timeout(mailboxTestTimeout),
-		op.Details("The integration needs the setting imap_host. The request waits up to 30 seconds for the mail."))
-	svc.SetSecrets = op.Add(r, "set-secrets", "PUT /api/integrations/{id}/secrets", svc.setSecrets, op.Needs(access.SecretsWrite),
-		"Set secrets", tagged(),
-		op.Details("Secrets cannot be read back. The previous values still verify incoming webhooks until the overlap ends or the secrets change again."))
-	svc.RotateSecret = op.Add(r, "rotate-secret", "POST /api/integrations/{id}/secrets/{name}/rotate", svc.rotateSecret, op.Needs(access.SecretsWrite),
-		"Generate a new secret and show it once", op.ReturnsSecret,
-		op.Details("Applies to secrets marked makeable in /api/vendors. Outgoing requests are signed with both the new and the old secret, and both verify incoming webhooks, "+
-			"until the overlap ends, the secrets change again or the old ones are retired."))
-	svc.RetireSecrets = op.Add(r, "retire-secrets", "POST /api/integrations/{id}/secrets/retire", svc.retireSecrets, op.Needs(access.SecretsWrite),
-		"Finish a rotation by invalidating the old secrets", tagged())
-	svc.Health = op.Add(r, "integration-health", "GET /api/integrations/{id}/health", svc.health, op.Needs(access.IntegrationsRead),
-		"Get an integration's health")
-	svc.Healths = op.Add(r, "integrations-health", "GET /api/integrations/health", svc.healths, op.Needs(access.IntegrationsRead),
-		"List the health of all integrations")
 }
 
 // control runs do as an audited action on an integration that the caller may change.
@@ -173,24 +129,6 @@ func (svc *Service) reinstate(ctx context.Context, in *Ref) (*event.Health, erro
 		return nil, err
 	}
 	return svc.health(ctx, &Ref{in.ID})
-}
-
-func (svc *Service) test(ctx context.Context, in *TestInput) (_ *event.Attempt, err error) {
-	var result event.Attempt
-	done := svc.onIntegration(ctx, "integration.test", in.ID)
-	defer func() { done(strings.TrimSpace(result.Verdict+" "+result.Reason), &err) }()
-	e, err := visible.Changeable(ctx, svc.cfg.Registry, in.ID)
-	if err != nil {
-		return nil, err
-	}
-	result, err = svc.sendSample(ctx, e, in.Body.Type)
-	if errors.Is(err, contract.ErrUntestable) {
-		return nil, problem.New(problem.FieldInvalid, "%v", err)
-	}
-	if err == nil && !op.CallerOf(ctx).Bound() {
-		svc.cfg.Settings.NoteTest(ctx, in.ID, result.Verdict != string(event.Delivered))
-	}
-	return &result, err
 }
 
 func (svc *Service) setSecrets(ctx context.Context, in *SecretsInput) (_ *Integration, err error) {

@@ -5,14 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"net/http"
 	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
@@ -48,6 +46,7 @@ type Integration struct {
 	ownerName string // from the owner's contact; may be empty
 }
 
+// View describes an integration, without the names of its secrets. It checks no permissions.
 func (svc *Service) View(e *registry.Entry) Integration {
 	in := e.Copy()
 	problems, warnings := diagnose(e)
@@ -67,7 +66,7 @@ func (in *Integration) event(id string) event.Integration {
 	}
 }
 
-// viewWithSecretNames is like view, but also lists the secrets' names, which requires decrypting them.
+// viewWithSecretNames is like View, but also lists the secrets' names, which requires decrypting them.
 func (svc *Service) viewWithSecretNames(e *registry.Entry) Integration {
 	in := svc.View(e)
 	in.Secrets, _ = e.SecretNames() // a decryption error is already in Problems
@@ -117,37 +116,24 @@ func connectProblems(err error) []problem.Field {
 	return []problem.Field{{Field: "vendor", Reason: op.ProblemOf(err).Detail}}
 }
 
+// Ref names an integration.
 type Ref struct {
 	ID string `path:"id" doc:"The integration."`
 }
 
+// PutInput is an integration to store under an id.
 type PutInput struct {
 	ID      string `path:"id" doc:"The integration."`
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to replace."`
 	Body    Integration
 }
 
+// Filter selects a page of integrations.
 type Filter struct {
 	After    string         `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
 	Limit    int            `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 	Vendor   string         `query:"vendor" doc:"Filters by vendor."`
 	Category event.Category `query:"category" doc:"Filters by category."`
-}
-
-func (svc *Service) declareIntegrations(r op.Router) {
-	svc.List = op.Add(r, "list-integrations", "GET /api/integrations", svc.listIntegrations, op.Needs(access.IntegrationsRead),
-		"List integrations")
-	svc.Get = op.Add(r, "get-integration", "GET /api/integrations/{id}", svc.getIntegration, op.Needs(access.IntegrationsRead),
-		"Get an integration", tagged())
-	svc.Create = op.Add(r, "create-integration", "POST /api/integrations", svc.createIntegration, op.Needs(access.IntegrationsWrite),
-		"Create an integration with a generated id", tagged(), op.Responds(http.StatusCreated))
-	svc.Put = op.Add(r, "put-integration", "PUT /api/integrations/{id}", svc.putIntegration, op.Needs(access.IntegrationsWrite),
-		"Create or replace an integration", tagged(),
-		op.Details("Secrets are set in a separate request. Until then, the problems field lists the missing ones. An API key that is bound to an owner "+
-			"can only replace existing integrations here, and must use POST to create one."))
-	svc.Delete = op.AddAction(r, "delete-integration", "DELETE /api/integrations/{id}", svc.deleteIntegration, op.Needs(access.IntegrationsWrite),
-		"Delete an integration and its secrets",
-		op.Details("Its pending deliveries are skipped."))
 }
 
 func (svc *Service) listIntegrations(ctx context.Context, in *Filter) (*op.Page[Integration], error) {
@@ -209,21 +195,6 @@ func (svc *Service) storeIntegration(ctx context.Context, id string, b *Integrat
 	return svc.getIntegration(ctx, &Ref{id})
 }
 
-// admit sets the owner of an integration that the caller wants to store, and checks that the caller may store it.
-func (svc *Service) admit(c op.Caller, in *event.Integration) error {
-	if err := AssignOwner(c, in); err != nil {
-		return err
-	}
-	if in.Account != "" && !visible.Reachable(svc.cfg.Registry, c, in.Account) {
-		return problem.New(problem.IntegrationInvalid, "account: there is no integration %.80q", in.Account)
-	}
-	if c.Agency() != "" && svc.cfg.Contacts.Verified(in) {
-		return problem.New(problem.IntegrationInvalid, "%s is an address that its owner has verified, so only she can change it, in her portal", in.ID)
-	}
-	svc.chargeIntegration(c, in)
-	return cmp.Or(svc.checkCeilings(c, in), svc.checkRedirect(c, *in))
-}
-
 // put stores an integration, and keeps an existing pause unless the request sets one. If the request has no
 // revision, put retries on conflicts.
 func (svc *Service) put(ctx context.Context, in event.Integration) error {
@@ -261,6 +232,7 @@ func (svc *Service) deleteIntegration(ctx context.Context, in *Ref) error {
 	return svc.control(ctx, "integration.delete", in.ID, op.ConfigWriter(ctx, svc.cfg.Registry).Delete)
 }
 
+// Match returns an integration's revision, or a problem unless it satisfies an If-Match header.
 func (svc *Service) Match(ctx context.Context, id, ifMatch string) (uint64, error) {
 	e, err := visible.Integration(ctx, svc.cfg.Registry, id)
 	if err != nil {

@@ -11,13 +11,13 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// PreviewInput names an integration and the event to preview.
 type PreviewInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Body PreviewedEvent
@@ -33,12 +33,6 @@ type PreviewedEvent struct {
 	OccurredAt time.Time       `json:"occurredAt,omitzero" doc:"Default: now."`
 	WeddingID  string          `json:"weddingId,omitempty" maxLength:"128" doc:"Default: the payload's weddingId or coupleId."`
 	Source     string          `json:"source,omitempty" maxLength:"160" doc:"Default: api. Use webhook: followed by an integration id to preview an event from that integration."`
-}
-
-func (svc *Service) declarePreviews(r op.Router) {
-	svc.Preview = op.Add(r, "preview-integration", "POST /api/integrations/{id}/preview", svc.previewIntegration, op.Needs(access.IntegrationsRead, access.ChannelsRead),
-		"Preview the request that an event would produce", op.ReadOnly,
-		op.Details("If the event would not be sent, the response gives the reason. Secrets and values derived from them are masked. Nothing is sent or stored. The real request also has HTTP headers such as User-Agent and Content-Length."))
 }
 
 func (svc *Service) previewIntegration(ctx context.Context, in *PreviewInput) (*routing.Preview, error) {

@@ -3,18 +3,20 @@ package keys
 import (
 	"context"
 	"errors"
-	"net/http"
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// Ref names an API key or a person.
 type Ref struct {
 	ID string `path:"id" doc:"The id of the key or person."`
 }
 
+// NewKey is an API key that has just been created, with its secret value.
 type NewKey struct {
 	access.Key
 	Text string `json:"key" doc:"The secret value to send as \"Authorization: Bearer KEY\". It is shown only once."`
@@ -26,25 +28,8 @@ type scopeKind struct {
 	Unbound bool         `json:"unbound,omitempty" doc:"True if the scope applies to all owners. A key that is bound to an owner cannot have it, except that an agency's can have weddings:erase and weddings:export."`
 }
 
-func (svc *Service) declareKeys(r op.Router) {
-	svc.List = op.Add(r, "list-keys", "GET /api/keys", svc.listKeys, op.Needs(access.KeysRead),
-		"List API keys and people, without secret values")
-	svc.Create = op.Add(r, "create-key", "POST /api/keys", svc.createKey, op.Needs(access.KeysWrite),
-		"Create an API key", op.Responds(http.StatusCreated), op.ReturnsSecret,
-		op.Details("The new key cannot have more access than the calling key. Its secret value is shown only in this response. "+
-			"Repeating the request with the same Idempotency-Key returns 409 "+problem.AnswerNotKept+"."))
-	op.Add(r, "get-key", "GET /api/keys/{id}", svc.getKey, op.Needs(access.KeysRead),
-		"Get an API key, without its secret value")
-	svc.Revoke = op.AddAction(r, "revoke-key", "DELETE /api/keys/{id}", svc.revokeKey, op.Needs(access.KeysWrite),
-		"Revoke an API key immediately on all nodes",
-		op.Details("The revoked key must not have more access than the calling key."))
-	op.Add(r, "list-scopes", "GET /api/scopes", listScopes, op.Needs(),
-		"List the available scopes")
-}
-
 func (svc *Service) listKeys(ctx context.Context, in *op.PageInput) (*op.Page[access.Key], error) {
-	slice, next := op.Paginate(svc.cfg.Keyring.Keys(op.CallerOf(ctx).Caller), in.After, in.Limit, func(k access.Key) string { return k.ID })
-	return &op.Page[access.Key]{append([]access.Key{}, slice...), next}, nil
+	return op.Listed(op.Paginate(svc.cfg.Keyring.Keys(op.CallerOf(ctx).Caller), in.After, in.Limit, func(k access.Key) string { return k.ID })), nil
 }
 
 func (svc *Service) getKey(ctx context.Context, in *Ref) (*access.Key, error) {
@@ -55,10 +40,7 @@ func (svc *Service) getKey(ctx context.Context, in *Ref) (*access.Key, error) {
 func (svc *Service) createKey(ctx context.Context, in *op.Body[access.Key]) (_ *NewKey, err error) {
 	var made access.Key
 	defer func() {
-		scopes := make([]string, len(in.Body.Scopes))
-		for i, s := range in.Body.Scopes {
-			scopes[i] = string(s)
-		}
+		scopes := lists.Map(in.Body.Scopes, func(s access.Scope) string { return string(s) })
 		svc.cfg.Audit.Record(ctx, op.AuditedOwner(made.Owner, op.CallerOf(ctx).Tenant()), "key.create", made.ID, op.Truncate(in.Body.Name+": "+strings.Join(scopes, " "), 500), err)
 	}()
 	made, text, err := svc.cfg.Keyring.Create(ctx, op.CallerOf(ctx).Caller, in.Body)
@@ -91,14 +73,10 @@ func noKey(err error, id string) error {
 }
 
 func listScopes(context.Context, *op.None) (*op.Page[scopeKind], error) {
-	out := op.Page[scopeKind]{Items: []scopeKind{}}
-	for _, k := range access.Scopes() {
-		out.Items = append(out.Items, scopeKind(k))
-	}
-	return &out, nil
+	return op.Listed(lists.Map(access.Scopes(), func(k access.ScopeKind) scopeKind { return scopeKind(k) }), ""), nil
 }
 
-// SessionProblem converts an error from Guests to a problem.
+// SessionProblem converts an error of [access.Sessions] or [access.People] to a problem.
 func SessionProblem(err error) error {
 	var invalid *access.InvalidError
 	switch {

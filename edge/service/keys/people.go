@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -38,21 +38,9 @@ type signInLink struct {
 	ExpiresAt time.Time `json:"expiresAt"`
 }
 
-func (svc *Service) declarePeople(r op.Router) {
-	const within = "The person must not have more access than the calling key."
-	svc.People = op.Add(r, "list-people", "GET /api/people", svc.listPeople, op.Needs(access.PeopleWrite), "List the people who can sign in")
-	svc.Invite = op.Add(r, "invite-person", "POST /api/people", svc.invitePerson, op.Needs(access.PeopleWrite), "Invite a person, or change her name or role",
-		op.Details("If the owner already has a person with the address, that person is changed and keeps her id. Another role is a conflict, unless changeRole is set. "+within))
-	svc.RemovePerson = op.AddAction(r, "remove-person", "DELETE /api/people/{id}", svc.removePerson, op.Needs(access.PeopleWrite),
-		"Remove a person, and end her sessions on all nodes", op.Details("Her address is also removed from her owner's plannerEmail and replyTo. "+within))
-	op.Add(r, "create-sign-in-link", "POST /api/people/{id}/sign-in-link", svc.createSignInLink, op.Needs(access.PeopleWrite),
-		"Create a link that signs a person in", op.Responds(http.StatusCreated), op.ReturnsSecret, op.Details("The link works once, on any node, for ten minutes. "+within))
-}
-
 func (svc *Service) listPeople(ctx context.Context, in *op.PageInput) (*op.Page[access.Key], error) {
 	all := slices.DeleteFunc(svc.cfg.Keyring.Keys(op.CallerOf(ctx).Caller), func(k access.Key) bool { return k.Email == "" })
-	slice, next := op.Paginate(all, in.After, in.Limit, func(k access.Key) string { return k.ID })
-	return &op.Page[access.Key]{append([]access.Key{}, slice...), next}, nil
+	return op.Listed(op.Paginate(all, in.After, in.Limit, func(k access.Key) string { return k.ID })), nil
 }
 
 func (svc *Service) invitePerson(ctx context.Context, in *op.Body[Invitee]) (_ *InvitedPerson, err error) {
@@ -157,4 +145,67 @@ func (svc *Service) mail(ctx context.Context, tenant, to, eventType string, fiel
 		return errors.New("there is no mail account; add one in Settings")
 	}
 	return svc.cfg.Integrations.Mail(ctx, in, map[string]string{"to": to, "language": "en"}, eventType, fields) // the pages are in English
+}
+
+// removePerson deletes her record last, so that repeating an interrupted removal completes it.
+func (svc *Service) removePerson(ctx context.Context, in *Ref) (err error) {
+	by := op.CallerOf(ctx).Caller
+	person, _ := svc.cfg.Keyring.Key(by, in.ID)
+	if person.Email == "" {
+		return noPerson(in.ID)
+	}
+	defer func() { svc.auditKey(ctx, "person.remove", in.ID, &person, err) }()
+	records, err := svc.cfg.People.Records(by, in.ID)
+	if err != nil {
+		return noKey(err, in.ID)
+	}
+	if err := svc.stopMailing(ctx, &person); err != nil {
+		return err
+	}
+	if err := svc.cfg.People.ReleaseID(ctx, &person); err != nil {
+		return err
+	}
+	if err := svc.DisconnectAdmins(ctx, records); err != nil {
+		return err
+	}
+	if _, err := svc.cfg.Keyring.Revoke(ctx, by, in.ID); err != nil {
+		return noKey(err, in.ID)
+	}
+	return svc.DisconnectAdmins(ctx, records) // her open page may have reconnected in the meantime
+}
+
+// stopMailing removes a person's address from the settings of her agency or, if she has no owner, of the installation.
+func (svc *Service) stopMailing(ctx context.Context, person *access.Key) error {
+	agency := person.Owner[event.AgencyVar]
+	if len(person.Owner) > 0 && !svc.cfg.Settings.HasAgency(agency) {
+		return nil
+	}
+	return svc.cfg.Settings.ClearAddresses(ctx, agency, func(text string) bool { return address.Same(strings.ToLower(text), person.Email) })
+}
+
+// DisconnectAdmins ends the WebSocket connections with which admins watch channels. Other roles have none.
+func (svc *Service) DisconnectAdmins(ctx context.Context, people []access.Key) (err error) {
+	for _, k := range people {
+		if k.Role == access.RoleAdmin {
+			err = errors.Join(err, svc.disconnectPerson(ctx, k.ID))
+		}
+	}
+	return err
+}
+
+// disconnectDemoted ends the WebSocket connections of a person who is no longer an admin.
+func (svc *Service) disconnectDemoted(ctx context.Context, id string) error {
+	records, err := svc.cfg.People.Records(op.CallerOf(ctx).Caller, id)
+	for _, k := range records {
+		err = errors.Join(err, svc.disconnectPerson(ctx, k.ID))
+	}
+	return noKey(err, id)
+}
+
+func (svc *Service) disconnectPerson(ctx context.Context, id string) (err error) {
+	if c := svc.cfg.Clients(); c != nil {
+		err = c.Revoke(ctx, access.PersonPrefix+id)
+		_, _ = c.Disconnect(ctx, access.PersonPrefix+id, false) // a node that misses this closes them when their tokens expire
+	}
+	return err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -12,10 +11,14 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
+
+// mappingIDs is the prefix of generated ids.
+const mappingIDs = "map_"
 
 // Mapping is the API representation of a mapping.
 type Mapping struct {
@@ -34,6 +37,7 @@ type Mapping struct {
 	Problems []problem.Field   `json:"problems,omitempty" doc:"Parts of the mapping that have no effect: custom categories that no integration has, targets that do not exist or belong to a different owner than the channels, and event types that no target supports. Ignored in requests."`
 }
 
+// View describes a mapping. It checks no permissions.
 func (svc *Service) View(m event.Mapping) Mapping {
 	out := Mapping{V: m.V, ID: m.ID, Name: m.Name, Title: svc.mappingTitle(&m), Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Shared: m.Shared, Revision: m.Revision}
 	out.Problems = append(svc.mappingWarnings(&m), lists.Map(svc.cfg.Registry.Unreachable(&m), op.FieldOf)...)
@@ -46,34 +50,16 @@ func (m *Mapping) Event(id string) event.Mapping {
 	return event.Mapping{ID: id, Name: m.Name, Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Shared: m.Shared, Revision: m.Revision}
 }
 
+// Ref names a mapping.
 type Ref struct {
 	ID string `path:"id" doc:"The mapping."`
 }
 
+// PutInput is a mapping to store under an id.
 type PutInput struct {
 	ID      string `path:"id" doc:"The mapping."`
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to replace."`
 	Body    Mapping
-}
-
-// declareMappings serves mappings under two paths. The second, channel-config, is for users who think of a
-// mapping as a channel's notification settings.
-func (svc *Service) declareMappings(r op.Router) {
-	svc.declareMappingsAt(r, ChannelConfigPath, "channel-config", "channel-configs", "a channel's notifications",
-		"A channel config is another name for the mapping with the same id. Both paths read and write the same data.")
-	svc.declareMappingsAt(r, "/api/mappings", "mapping", "mappings", "a mapping", "") // last, so that in-process callers get these
-}
-
-// declareMappingsAt registers the mapping operations under path. one and many are the singular and plural used
-// in operation ids, and noun is used in summaries.
-func (svc *Service) declareMappingsAt(r op.Router, path, one, many, noun, description string) {
-	item, note := path+"/{id}", op.Details(description)
-	svc.List = op.Add(r, "list-"+many, "GET "+path, svc.listMappings, op.Needs(access.MappingsRead), "List "+strings.ReplaceAll(many, "-", " "), note)
-	svc.Get = op.Add(r, "get-"+one, "GET "+item, svc.getMapping, op.Needs(access.MappingsRead), "Get "+noun, tagged(), note)
-	svc.Create = op.Add(r, "create-"+one, "POST "+path, svc.createMapping, op.Needs(access.MappingsWrite), "Create "+noun+" with a generated id", tagged(), note, op.Responds(http.StatusCreated))
-	svc.Put = op.Add(r, "put-"+one, "PUT "+item, svc.putMapping, op.Needs(access.MappingsWrite), "Create or replace "+noun, tagged(),
-		op.Details(strings.TrimSpace(description+" An API key that is bound to an owner can only replace existing mappings here, and must use POST to create one.")))
-	svc.Delete = op.AddAction(r, "delete-"+one, "DELETE "+item, svc.deleteMapping, op.Needs(access.MappingsWrite), "Delete "+noun, note)
 }
 
 func noMapping(id string) error {
@@ -185,7 +171,7 @@ func (svc *Service) deleteMapping(ctx context.Context, in *Ref) (err error) {
 	return err
 }
 
-// To returns the mappings that name any of some integrations as a target (list-mappings).
+// To returns the mappings that name any of some integrations as a target.
 func (svc *Service) To(ctx context.Context, integrations []string) ([]Mapping, error) {
 	wanted := func(t event.Target) bool { return slices.Contains(integrations, t.Integration) }
 	return op.Run(ctx, svc.cfg.Audit, "list-mappings", op.Needs(access.MappingsRead), func(ctx context.Context) (found []Mapping, _ error) {
@@ -198,7 +184,7 @@ func (svc *Service) To(ctx context.Context, integrations []string) ([]Mapping, e
 	})
 }
 
-// Check returns the error that put-mapping would return if the integrations in beside were stored.
+// Check returns the error that storing a mapping would return if the integrations in beside were stored.
 func (svc *Service) Check(ctx context.Context, m event.Mapping, beside []event.Integration) error {
 	c := op.CallerOf(ctx)
 	if err := op.Allow(c.Caller, access.MappingsWrite); err != nil {
@@ -213,12 +199,42 @@ func (svc *Service) Check(ctx context.Context, m event.Mapping, beside []event.I
 	return cmp.Or(svc.cfg.Registry.CheckAmong(m, beside), svc.checkMappingNames(&m, beside))
 }
 
+// Match returns a mapping's revision, or a problem unless it satisfies an If-Match header.
 func (svc *Service) Match(ctx context.Context, id, ifMatch string) (uint64, error) {
 	m, err := svc.Visible(ctx, id)
 	return m.Revision, cmp.Or(err, op.CheckRevision(ifMatch, "mapping", m.Revision))
 }
 
-const (
-	OfIntegration     = "/api/integrations/{id}/"
-	ChannelConfigPath = "/api/integrations/channel-config"
-)
+// Feeds reports whether a mapping can send events to an integration. It assumes that the mapping's condition can be true.
+func (svc *Service) Feeds(m *event.Mapping, in *event.Integration) bool {
+	return slices.ContainsFunc(m.Targets, func(t event.Target) bool {
+		switch {
+		case t.Integration == in.ID:
+			return len(svc.cfg.Registry.Unreachable(&event.Mapping{Pattern: m.Pattern, Targets: []event.Target{t}})) == 0 && sharesType(m, &t, in.Vendor)
+		case t.Category != "" && t.Category == in.Category:
+			return capturesOwner(m.Pattern, in.Owner) && sharesType(m, &t, in.Vendor)
+		}
+		return false
+	})
+}
+
+// capturesOwner reports whether a pattern has a variable for each of the owner's, as a category target requires.
+func capturesOwner(pattern string, owner map[string]string) bool {
+	for name := range owner {
+		if !strings.Contains(pattern, "{"+name+"}") {
+			return false
+		}
+	}
+	return true
+}
+
+// sharesType reports whether a vendor supports one of the event types of a mapping's target.
+func sharesType(m *event.Mapping, t *event.Target, vendor string) bool {
+	if len(m.Types)+len(t.Types) == 0 {
+		return true
+	}
+	sends := vendors.Describe(vendor).Sends // nil for an unknown vendor, which the integration's problems report
+	return sends == nil || slices.ContainsFunc(sends, func(name string) bool {
+		return t.Takes(name) && (len(m.Types) == 0 || slices.Contains(m.Types, name))
+	})
+}

@@ -10,7 +10,6 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 )
 
@@ -18,12 +17,6 @@ import (
 type PreviewMappingInputBody struct {
 	Mapping Mapping `json:"mapping" doc:"The mapping, in the format for PUT. It is compared with the stored mapping that has the same id, if any."`
 	Last    int     `json:"last,omitempty" default:"100" minimum:"1" maximum:"1000" doc:"How many recent events to compare, from channels that match the stored or the new pattern. Fewer are used if they exceed 4 MiB."`
-}
-
-func (svc *Service) declareMappingPreview(r op.Router) {
-	svc.Preview = op.Add(r, "preview-mapping", "POST /api/mappings/preview", svc.previewMapping, op.Needs(access.MappingsRead, access.ChannelsRead),
-		"Preview how a mapping change would affect recent events", op.ReadOnly,
-		op.Details("Uses the newest events on channels that match the new or the stored mapping. Nothing is sent or stored."))
 }
 
 func (svc *Service) previewMapping(ctx context.Context, in *op.Body[PreviewMappingInputBody]) (*routing.Comparison, error) {

@@ -17,9 +17,6 @@ import (
 
 // Generated ids mean nothing to people, so pages show a name or a description instead.
 
-// mappingIDs is the prefix of generated ids.
-const mappingIDs = "map_"
-
 // CategoryWords returns the display name of a category.
 func CategoryWords(c event.Category) string {
 	systems := map[event.Category]string{event.PhotographyCRM: "photography CRMs", event.VenueManagement: "venue systems"}

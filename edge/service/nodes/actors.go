@@ -8,12 +8,11 @@ import (
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/metrics/observer"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// ActorFilter is the filter for [Local.Actors]. Empty fields match everything.
+// ActorFilter selects actors. Empty fields match everything.
 type ActorFilter struct {
 	Node  string `query:"node" doc:"Filters by node."`
 	Shard string `query:"shard" doc:"Filters by shard number."`
@@ -24,13 +23,6 @@ type ActorFilter struct {
 
 // jobKind is the kind that selects background jobs instead of actors.
 const jobKind = "job"
-
-func (svc *Service) declareActors(r op.Router) {
-	svc.Actors = op.Add(r, "actors", "GET /api/actors", svc.listActors, op.Needs(access.StatusRead),
-		"List the actors of all nodes, worst first",
-		op.Details("Actors are sorted by state, then by restarts and mailbox depth. The list includes actors that are stuck or waiting for a restart. "+
-			"Idle channels, weddings and integrations have no actor. The API key must have access to all owners and channels."))
-}
 
 func (svc *Service) listActors(ctx context.Context, in *ActorFilter) (*observer.ActorList, error) {
 	if err := op.RequireAllOwners(ctx, "the list of actors covers all owners and channels"); err != nil {

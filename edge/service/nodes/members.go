@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -62,19 +60,6 @@ type memberAddresses struct {
 	LogClients string `json:"logClients,omitempty" doc:"Used by nodes that do not store the log."`
 	Peers      string `json:"peers,omitempty" doc:"Used for requests from nodes that run the first release."`
 	HTTP       string `json:"http,omitempty"`
-}
-
-func (svc *Service) declareMembers(r op.Router) {
-	svc.Members = op.Add(r, "members", "GET /api/cluster/members", svc.listMembers, op.Needs(access.StatusRead),
-		"List the nodes with their roles and status",
-		op.Details("Returns this node's view. Nodes agree within a second of a change. A standalone node lists only itself."))
-	svc.RemoveMember = op.AddAction(r, "remove-member", "DELETE /api/cluster/members/{name}", svc.removeMember, op.Needs(access.ClusterWrite),
-		"Remove a core node that will not return", op.Responds(http.StatusNoContent),
-		op.Details("The node's data is replicated to another core node that has no replica yet, if there is one. Stop the node before you remove it."))
-	svc.Drain = op.AddAction(r, "drain", "POST /api/cluster/drain", svc.drain, op.Needs(access.ClusterWrite),
-		"Hand over this node's shards to the other nodes", op.Responds(http.StatusNoContent),
-		op.Details("Returns when the handover is complete, or 503 if it is still in progress. In that case, repeat the request. "+
-			"The node keeps serving clients until it is stopped, and takes shards again after a restart."))
 }
 
 func (svc *Service) listMembers(ctx context.Context, _ *op.None) (*op.Page[Member], error) {
@@ -178,12 +163,13 @@ func logOf(p nodehealth.CoreNode) string {
 	return logReplica
 }
 
+// MemberRef names a node.
 type MemberRef struct {
 	Name string `path:"name" doc:"The node."`
 }
 
 func (svc *Service) removeMember(ctx context.Context, in *MemberRef) (err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "member.remove", op.Truncate(in.Name, 100), "", err) }()
+	defer svc.cfg.Audit.Finish(ctx, "member.remove", op.Truncate(in.Name, 100), "", &err)
 	if m, alive := svc.cfg.Members.View().Member(in.Name); alive {
 		return problem.New(problem.MemberAlive, "node %s is %s at %s; stop it first", m.Name, m.State, cmp.Or(m.Addr, "this address"))
 	}
@@ -198,7 +184,7 @@ func (svc *Service) removeMember(ctx context.Context, in *MemberRef) (err error)
 }
 
 func (svc *Service) drain(ctx context.Context, _ *op.None) (err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "member.drain", svc.cfg.Node, "", err) }()
+	defer svc.cfg.Audit.Finish(ctx, "member.drain", svc.cfg.Node, "", &err)
 	others := slices.DeleteFunc(svc.cfg.Members.View().Members(), func(m cluster.Member) bool { return m.Name == svc.cfg.Node })
 	if cluster.NewView(others...).Owner(0) == "" {
 		return problem.New(problem.NoSuccessor, "no other worker or core node is up to take over the shards of %s; start one first", svc.cfg.Node)

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -23,38 +25,50 @@ import (
 	"github.com/wedsync/wedsync/edge/service/directory"
 )
 
+// Participant is a supplier who works on a wedding.
+type Participant struct {
+	ID       string            `json:"id,omitempty" doc:"In a request, it must be left out or match the path."`
+	Role     string            `json:"role,omitempty" maxLength:"80" example:"photographer"`
+	Name     string            `json:"name,omitempty" maxLength:"200" doc:"The name to display."`
+	Phone    string            `json:"phone,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"The number that the planner calls. Only planners see it."`
+	Email    string            `json:"email,omitempty" maxLength:"254" doc:"Makes the supplier's contact reachable at this address, for all weddings, through an account in portal.accounts. Omitting it changes nothing. Only planners see it."`
+	Mobile   string            `json:"mobile,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"Like email, for text messages."`
+	Prefers  string            `json:"prefers,omitempty" maxLength:"32" example:"email" doc:"If email or mobile creates the supplier's contact, the kind of address that it prefers. An existing contact keeps its choice. Only in requests."`
+	Owner    map[string]string `json:"owner,omitempty" maxProperties:"8" doc:"The owner of the supplier's keys and integrations. Default: supplierId, with the participant's id as its value."`
+	Channels []string          `json:"channels,omitempty" doc:"Where a change of the wedding is published for the participant. Default: the channels that are already known, or supplier:dashboard:{supplierId}."`
+}
+
+// SamePerson reports whether two participants have the same owner.
+func (p *Participant) SamePerson(other *Participant) bool { return maps.Equal(p.Owner, other.Owner) }
+
+// FreeID returns an id for the participant that none of a wedding's participants has. It is the supplier's id if possible.
+func (p *Participant) FreeID(present []Participant) string {
+	stem := cmp.Or(p.Owner[facts.SupplierVar], "supplier")
+	id := stem
+	for n := 2; slices.ContainsFunc(present, func(other Participant) bool { return other.ID == id }); n++ {
+		id = stem + "-" + strconv.Itoa(n)
+	}
+	return id
+}
+
 type getParticipantInput struct {
-	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	op.Wedding
 	Participant string `path:"participant" doc:"The participant's id."`
 }
 
+// RemoveInput names the participant to remove.
 type RemoveInput struct {
 	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Participant string `path:"participant" doc:"The participant's id."`
 	Notify      string `query:"notify" enum:"true,false" doc:"Whether the participant is told, and their invitation withdrawn. Default: true, unless they were added with notify=false."`
 }
 
+// PutInput is a participant to add to a wedding, or to update.
 type PutInput struct {
 	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Participant string `path:"participant" doc:"The participant's id, which is usually the supplier's id."`
 	Notify      string `query:"notify" enum:"true,false" doc:"Whether the participant is sent an introduction, and from then on whatever they lack. Default: true. An earlier false stays, unless the body has email or mobile."`
 	Body        Participant
-}
-
-func (svc *Service) declareParticipants(r op.Router) {
-	svc.List = op.Add(r, "get-participants", "GET /api/weddings/{id}/participants", svc.listParticipants, op.ReadsWeddings(),
-		"List the suppliers who work on a wedding",
-		op.Details("A supplier's API key sees only that supplier's entry."))
-	op.Add(r, "get-participant", "GET /api/weddings/{id}/participants/{participant}", svc.getParticipant, op.ReadsWeddings(),
-		"Get a participant",
-		op.Details("A supplier's API key sees only that supplier's entry."))
-	svc.Put = op.Add(r, "put-participant", "PUT /api/weddings/{id}/participants/{participant}", svc.putParticipant, op.Needs(access.WeddingsWrite),
-		"Add or update a participant",
-		op.Details("Lets the supplier see the wedding, which must exist. No event is published on the supplier's channel."+op.PlannersOnlyDoc))
-	svc.Store = op.Add(r, "put-participant", op.NoRoute, svc.storeParticipant, op.Needs(access.WeddingsWrite), "")
-	svc.Remove = op.AddAction(r, "delete-participant", "DELETE /api/weddings/{id}/participants/{participant}", svc.deleteParticipant, op.Needs(access.WeddingsWrite),
-		"Remove a participant",
-		op.Details("The supplier becomes a participant again only by being added, or if the product later publishes booking.confirmed for the supplier."+op.PlannersOnlyDoc))
 }
 
 // View includes the ways to reach a participant only for a planner. It leaves out a contact's role, which a client
@@ -125,9 +139,7 @@ func (svc *Service) putParticipant(ctx context.Context, in *PutInput) (*Particip
 
 // storeParticipant is like putParticipant, but creates the wedding if necessary, and does not read the result back.
 func (svc *Service) storeParticipant(ctx context.Context, in *PutInput) (_ *team.Participant, err error) {
-	defer func() {
-		svc.cfg.Audit.Record(ctx, nil, "wedding.participant.put", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
-	}()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.participant.put", in.ID, fmt.Sprintf("%.128s", in.Participant), &err)
 	if err := op.RequirePlanner(ctx, decidesParticipants); err != nil {
 		return nil, err
 	}
@@ -200,9 +212,7 @@ func (svc *Service) readParticipant(id string, in Participant) (team.Participant
 }
 
 func (svc *Service) deleteParticipant(ctx context.Context, in *RemoveInput) (err error) {
-	defer func() {
-		svc.cfg.Audit.Record(ctx, nil, "wedding.participant.delete", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
-	}()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.participant.delete", in.ID, fmt.Sprintf("%.128s", in.Participant), &err)
 	if _, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, decidesParticipants); err != nil {
 		return err
 	}
@@ -212,7 +222,7 @@ func (svc *Service) deleteParticipant(ctx context.Context, in *RemoveInput) (err
 	return err
 }
 
-// Rename changes a participant's name and role (put-participant). Her contact gets the new name too, if it has the old one
+// Rename changes a participant's name and role. Her contact gets the new name too, if it has the old one
 // and the caller manages it.
 func (svc *Service) Rename(ctx context.Context, id string, p Participant, name, role string) error {
 	_, err := op.Run(ctx, svc.cfg.Audit, "put-participant", op.Needs(access.WeddingsWrite), func(ctx context.Context) (contacts.Contact, error) {

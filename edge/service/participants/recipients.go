@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/internal/visible"
@@ -44,38 +44,17 @@ type ChangedFact struct {
 	Person   string    `json:"person,omitempty" doc:"That person's name. Omitted if she has been removed."`
 }
 
+// RowRef names one of a wedding's recipients.
 type RowRef struct {
 	ID  string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Row string `path:"row" doc:"The id of the recipient's row. For a participant, it is the participant's id."`
 }
 
+// ConfirmInput names a recipient and the answer to record. Without a body, it is a confirmation.
 type ConfirmInput struct {
 	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Row  string `path:"row" doc:"The id of the recipient's row. For a participant, it is the participant's id."`
 	Body *PhoneAnswer
-}
-
-func (svc *Service) declareRecipients(r op.Router) {
-	svc.Recipients = op.Add(r, "get-recipients", "GET /api/weddings/{id}/recipients", svc.listRecipients, op.Needs(access.WeddingsRead),
-		"List who has which of a wedding's facts",
-		op.Details("There is a row for each participant, other person and system. A participant's API key sees only that participant's rows, without answers and addresses. A couple's key is refused."))
-	svc.Confirm = op.Add(r, "confirm-recipient", "POST /api/weddings/{id}/recipients/{row}/confirm", svc.confirmRecipient, op.Needs(access.WeddingsWrite),
-		"Record an answer that a person gave by phone or in a reply",
-		op.Details("The response is 412 if a value that the person must confirm has changed since the given version, or if the reply is read or outdated."+op.PlannersOnlyDoc))
-	svc.Ask = op.Add(r, "ask-recipient", "POST /api/weddings/{id}/recipients/{row}/ask", svc.askRecipient, op.Needs(access.WeddingsWrite),
-		"Ask a participant again",
-		op.Details("Sends the current facts now, even if reminders are off. The row can also be a system's or the couple's."+op.PlannersOnlyDoc))
-	svc.NoteTold = op.AddAction(r, "note-told", "POST /api/weddings/{id}/recipients/{row}/told", svc.noteTold, op.Needs(access.WeddingsWrite),
-		"Note that the planner has told a supplier whether she is needed",
-		op.Details("The row of a removed supplier then goes, and a participant's row loses its twin. No message is sent or stopped."+op.PlannersOnlyDoc))
-	svc.PutAddress = op.Add(r, "put-recipient-address", "PUT /api/weddings/{id}/recipients/{row}/address", svc.putAddress, op.Needs(access.WeddingsWrite),
-		"Correct or add a participant's address, and ask again",
-		op.Details("Changes the participant's own integration, or the mapping for the participant's channel, so the address applies to all of their weddings. "+
-			"If the participant has no contact method of that kind, it adds one through an account in portal.accounts."+op.PlannersOnlyDoc))
-	svc.declareRecords(r)
-	svc.History = op.Add(r, "get-wedding-history", "GET /api/weddings/{id}/history", svc.weddingHistory, op.Needs(access.WeddingsRead),
-		"List the latest changes of a wedding's facts, newest first",
-		op.Details("A wedding keeps its last 24 changes of items and delays, and its last 24 of other facts."+op.PlannersOnlyDoc))
 }
 
 func (svc *Service) listRecipients(ctx context.Context, in *op.Wedding) (*Recipients, error) {
@@ -169,7 +148,7 @@ func (svc *Service) confirmRecipient(ctx context.Context, in *ConfirmInput) (_ *
 	if given.Reply != 0 {
 		how = "in a reply"
 	}
-	defer func() { svc.cfg.Audit.Record(ctx, nil, action, in.ID, fmt.Sprintf("%.128s, %s", in.Row, how), err) }()
+	defer svc.cfg.Audit.Finish(ctx, action, in.ID, fmt.Sprintf("%.128s, %s", in.Row, how), &err)
 	w, row, err := svc.personRow(ctx, in.ID, in.Row)
 	if err != nil {
 		return nil, err
@@ -189,7 +168,7 @@ func (svc *Service) confirmRecipient(ctx context.Context, in *ConfirmInput) (_ *
 }
 
 func (svc *Service) askRecipient(ctx context.Context, in *RowRef) (_ *messaging.Row, err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "wedding.ask", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.ask", in.ID, fmt.Sprintf("%.128s", in.Row), &err)
 	w, row, err := svc.findRow(ctx, in.ID, in.Row)
 	if err != nil {
 		return nil, err
@@ -215,4 +194,31 @@ func (svc *Service) weddingHistory(ctx context.Context, in *op.Wedding) (*op.Pag
 		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), undoable[c.Version], c.Person, svc.cfg.Keys.PersonName(c.Person)})
 	}
 	return op.Listed(items, ""), nil
+}
+
+func (svc *Service) noteTold(ctx context.Context, in *RowRef) (err error) {
+	defer svc.cfg.Audit.Finish(ctx, "wedding.told", in.ID, fmt.Sprintf("%.128s", in.Row), &err)
+	w, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, op.PlannersOnly)
+	if err != nil {
+		return err
+	}
+	p := supplierOfRow(w, in.Row)
+	if p == nil {
+		return unknownRow(in.ID, in.Row)
+	}
+	return svc.cfg.Weddings.NoteTold(ctx, w.ID, p.PersonKey())
+}
+
+// supplierOfRow returns the present or removed participant with a row, or nil. A removed one is also found after her row has
+// gone, and by her own ID unless a replacement has it.
+func supplierOfRow(w *wedding.Wedding, row string) *team.Participant {
+	if p := w.Participants.ParticipantByID(row); p != nil {
+		return p
+	}
+	for _, p := range slices.Backward(w.Participants) {
+		if p.ID == row || p.RemovedRowID() == row {
+			return p
+		}
+	}
+	return nil
 }

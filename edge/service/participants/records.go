@@ -10,7 +10,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -22,26 +21,14 @@ type LinkedRecord struct {
 }
 
 type systemRef struct {
-	ID  string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	op.Wedding
 	Row string `path:"row" doc:"The id of the system's row, which is that of its integration."`
 }
 
 type linkRecordInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	op.Wedding
 	Row  string `path:"row" doc:"The id of the system's row, which is that of its integration."`
 	Body LinkedRecord
-}
-
-func (svc *Service) declareRecords(r op.Router) {
-	const (
-		path = "/api/weddings/{id}/recipients/{row}/record"
-		who  = " A planner can do this for any of the wedding's systems, and a supplier for her own."
-	)
-	scopes := append(op.Needs(access.WeddingsWrite), op.Needs(access.IntegrationsWrite, access.ChannelsRead)...)
-	svc.link = op.AddAction(r, "link-record", "PUT "+path, svc.linkRecord, scopes, "Link a wedding to its record in a vendor's system",
-		op.Details("The record then gets the current facts. The response is 422 if it is linked to another wedding."+who))
-	svc.unlink = op.AddAction(r, "unlink-record", "DELETE "+path, svc.unlinkRecord, scopes, "Remove the link between a wedding and a vendor's record",
-		op.Details("The record stays as it is."+who))
 }
 
 func (svc *Service) linkRecord(ctx context.Context, in *linkRecordInput) error {
@@ -53,9 +40,7 @@ func (svc *Service) unlinkRecord(ctx context.Context, in *systemRef) error {
 }
 
 func (svc *Service) setRecord(ctx context.Context, action, id, integration, record string) (err error) {
-	defer func() {
-		svc.cfg.Audit.Record(ctx, nil, action, id, strings.TrimSpace(fmt.Sprintf("%.128s %s", integration, record)), err)
-	}()
+	defer svc.cfg.Audit.Finish(ctx, action, id, strings.TrimSpace(fmt.Sprintf("%.128s %s", integration, record)), &err)
 	w, _, err := visible.Wedding(ctx, svc.cfg.Weddings, id)
 	if err != nil {
 		return err
@@ -90,7 +75,7 @@ func (svc *Service) mayLink(ctx context.Context, w *wedding.Wedding, integration
 // SetRecord links a wedding to its record in an integration's system. An empty record removes the link.
 func (svc *Service) SetRecord(ctx context.Context, id, integration, record string) error {
 	if record == "" {
-		return svc.unlink(ctx, systemRef{id, integration})
+		return svc.unlink(ctx, systemRef{op.Wedding{ID: id}, integration})
 	}
-	return svc.link(ctx, linkRecordInput{id, integration, LinkedRecord{record}})
+	return svc.link(ctx, linkRecordInput{op.Wedding{ID: id}, integration, LinkedRecord{record}})
 }

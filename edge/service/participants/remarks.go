@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net/http"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -14,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -32,18 +30,6 @@ type ListedRemark struct {
 type RemarksRead struct {
 	UpTo uint64 `json:"upTo,omitempty" doc:"The number of the last remark that the planner has seen, so that a newer one stays unread. Default: all."`
 	Row  string `json:"row,omitempty" doc:"Only this person's remarks. Default: everyone's."`
-}
-
-func (svc *Service) declareRemarks(r op.Router) {
-	svc.Remarks = op.Add(r, "get-remarks", "GET /api/weddings/{id}/remarks", svc.listRemarks, op.Needs(access.WeddingsRead),
-		"List people's comments and replies, newest first",
-		op.Details("It includes those of people who have left the wedding."+op.PlannersOnlyDoc))
-	svc.ReadRemarks = op.Add(r, "read-remarks", "POST /api/weddings/{id}/remarks/read", svc.readRemarks, op.Needs(access.WeddingsWrite),
-		"Mark comments and replies as read",
-		op.Details("Returns all of them."+op.PlannersOnlyDoc))
-	svc.WithdrawDecline = op.Add(r, "withdraw-decline", "DELETE /api/weddings/{id}/recipients/{row}/decline", svc.withdrawDecline, op.Needs(access.WeddingsWrite),
-		"Withdraw a person's decline", op.Responds(http.StatusOK),
-		op.Details("The person then has no answer, and must confirm."+op.PlannersOnlyDoc))
 }
 
 // remarkRows returns the rows of the people who have written to the planner.
@@ -71,9 +57,7 @@ func (svc *Service) listRemarks(ctx context.Context, in *op.Wedding) (*op.Page[L
 
 func (svc *Service) readRemarks(ctx context.Context, in *op.WeddingWith[*RemarksRead]) (_ *op.Page[ListedRemark], err error) {
 	read := cmp.Or(in.Body, &RemarksRead{})
-	defer func() {
-		svc.cfg.Audit.Record(ctx, nil, "wedding.remarks.read", in.ID, fmt.Sprintf("%.128s", read.Row), err)
-	}()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.remarks.read", in.ID, fmt.Sprintf("%.128s", read.Row), &err)
 	w, rows, err := svc.remarkRows(ctx, in.ID)
 	if err != nil {
 		return nil, err
@@ -124,9 +108,7 @@ func (svc *Service) answerByReply(ctx context.Context, id string, row *messaging
 }
 
 func (svc *Service) withdrawDecline(ctx context.Context, in *RowRef) (_ *messaging.Row, err error) {
-	defer func() {
-		svc.cfg.Audit.Record(ctx, nil, "wedding.decline.withdraw", in.ID, fmt.Sprintf("%.128s", in.Row), err)
-	}()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.decline.withdraw", in.ID, fmt.Sprintf("%.128s", in.Row), &err)
 	w, row, err := svc.personRow(ctx, in.ID, in.Row)
 	if err != nil {
 		return nil, err

@@ -44,14 +44,6 @@ type eraseAgencyInput struct {
 	}
 }
 
-func (svc *Service) declareAgencyData(r op.Router) {
-	op.Add(r, "export-agency", "GET /api/agencies/{id}/data", svc.exportAgency, op.Needs(access.Admin),
-		"Export everything stored about an agency", op.Timeout(agencyTimeout), op.Details("It scans the whole log once for each wedding."))
-	op.Add(r, "erase-agency", "POST /api/agencies/{id}/erase", svc.eraseAgency, op.Needs(access.Admin),
-		"Erase an agency with its weddings, contacts, integrations, keys and people", op.Timeout(agencyTimeout), op.ReturnsSecret, // the response lists what it has erased
-		op.Details("It scans the whole log once for each wedding. The agency itself is removed last, so repeating the call finishes an interrupted one."))
-}
-
 // findAgencyData lists what belongs to an agency.
 func (svc *Service) findAgencyData(ctx context.Context, id string) (out agencyData, err error) {
 	if out.Agency, err = svc.cfg.Settings.Agency(id); err != nil {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -53,17 +52,6 @@ type erasedWedding struct {
 
 // eraseTimeout is long because an erasure scans the whole log.
 const eraseTimeout = 10 * time.Minute
-
-func (svc *Service) declareWeddings(r op.Router) {
-	const looksAgain = " A second search follows. The response lists the remaining data, the settings that mention the subject, and other places that may have data. Data already sent to vendors is not affected."
-	op.Add(r, "erase-wedding", "POST /api/weddings/{id}/erase", svc.eraseWedding, op.Needs(access.WeddingsErase),
-		"Erase a couple's personal data", op.Timeout(eraseTimeout),
-		op.Details("Overwrites and deletes the wedding, all events that mention the couple by any of its ids, their pending deliveries, dead letters, stored profile state, calendar entries and portal access. Rows in ClickHouse are "+
-			"anonymized. Without ClickHouse, the records in the log are deleted too. An agency can erase only the weddings that it has created."+looksAgain))
-	op.Add(r, "erase-person", "POST /api/people/erase", svc.erasePerson, op.Needs(access.WeddingsErase),
-		"Erase the data of one person, such as a supplier's contact", op.Timeout(eraseTimeout),
-		op.Details("Works like erasing a couple. It removes all events whose payload, channel or sender contains the address, with their deliveries. The address is also removed from weddings, vendor responses and audit records. The participant whom it reaches loses their name, answers, comments and links."+looksAgain))
-}
 
 func (svc *Service) eraseWedding(ctx context.Context, in *eraseInput) (*erasedWedding, error) {
 	if err := op.RequirePlanner(ctx, coversAllOwners); err != nil {

@@ -76,8 +76,29 @@ type Service struct {
 // New declares the operations in set.
 func New(set *op.Set, cfg Config) *Service {
 	svc := &Service{cfg: cfg}
-	svc.declareWeddings(set.Under("weddings"))
-	svc.declareExport(set.Under("weddings"))
-	svc.declareAgencyData(set.Under("agencies"))
+	r := set.Under("weddings")
+	const looksAgain = " A second search follows. The response lists the remaining data, the settings that mention the subject, and other places that may have data. Data already sent to vendors is not affected."
+	op.Add(r, "erase-wedding", "POST /api/weddings/{id}/erase", svc.eraseWedding, op.Needs(access.WeddingsErase),
+		"Erase a couple's personal data", op.Timeout(eraseTimeout),
+		op.Details("Overwrites and deletes the wedding, all events that mention the couple by any of its ids, their pending deliveries, dead letters, stored profile state, calendar entries and portal access. Rows in ClickHouse are "+
+			"anonymized. Without ClickHouse, the records in the log are deleted too. An agency can erase only the weddings that it has created."+looksAgain))
+	op.Add(r, "erase-person", "POST /api/people/erase", svc.erasePerson, op.Needs(access.WeddingsErase),
+		"Erase the data of one person, such as a supplier's contact", op.Timeout(eraseTimeout),
+		op.Details("Works like erasing a couple. It removes all events whose payload, channel or sender contains the address, with their deliveries. The address is also removed from weddings, vendor responses and audit records. The participant whom it reaches loses their name, answers, comments and links."+looksAgain))
+
+	const once = " The export scans the whole log and never includes secrets."
+	op.Add(r, "export-wedding", "GET /api/weddings/{id}/data", svc.exportWedding, op.Needs(access.WeddingsExport),
+		"Export all stored data about a couple", op.Timeout(eraseTimeout),
+		op.Details("Returns, in full, all the data that an erasure would find. An agency gets the part that it holds."+once))
+	op.Add(r, "export-person", "POST /api/people/data", svc.exportPerson, op.Needs(access.WeddingsExport),
+		"Export all stored data about a person", op.Timeout(eraseTimeout),
+		op.Details("The email address or phone number is sent in the body, so that it does not appear in URLs."+once))
+
+	r = set.Under("agencies")
+	op.Add(r, "export-agency", "GET /api/agencies/{id}/data", svc.exportAgency, op.Needs(access.Admin),
+		"Export everything stored about an agency", op.Timeout(agencyTimeout), op.Details("It scans the whole log once for each wedding."))
+	op.Add(r, "erase-agency", "POST /api/agencies/{id}/erase", svc.eraseAgency, op.Needs(access.Admin),
+		"Erase an agency with its weddings, contacts, integrations, keys and people", op.Timeout(agencyTimeout), op.ReturnsSecret, // the response lists what it has erased
+		op.Details("It scans the whole log once for each wedding. The agency itself is removed last, so repeating the call finishes an interrupted one."))
 	return svc
 }

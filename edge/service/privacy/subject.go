@@ -5,13 +5,52 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
+	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/settings"
 )
+
+const coversAllOwners = "erasures and exports cover the installation or an agency"
+
+// personRequest returns the selection for a person's data: at the caller's agency, at the named one, or else everywhere.
+func (svc *Service) personRequest(ctx context.Context, person, agency string) (none erasure.Erase, err error) {
+	if err := op.RequirePlanner(ctx, coversAllOwners); err != nil {
+		return none, err
+	}
+	if person == "" { // the selection would be the whole agency
+		return none, &event.FieldError{Field: "person", Reason: "is required; enter an email address or a phone number"}
+	}
+	own := op.CallerOf(ctx).Agency()
+	agency = cmp.Or(agency, own)
+	if own != "" && agency != own {
+		return none, problem.New(problem.OwnerBound, "agency: the API key is bound to the agency %s; leave it out", own)
+	}
+	if agency != "" {
+		if _, err := svc.cfg.Settings.Agency(agency); err != nil {
+			return none, err
+		}
+	}
+	return erasure.Erase{Person: person, Agency: agency, Country: svc.cfg.Settings.Of(agency).Country}, nil
+}
+
+// checkErasable returns a problem if the caller is an agency, and a couple has an ID that it has not chosen. Whatever has one of
+// its own IDs is about its couple, so that erasure needs no further limit.
+func checkErasable(ctx context.Context, who subjects) error {
+	agency := op.CallerOf(ctx).Agency()
+	foreign := func(one *event.DataSubject) bool { return one.Wedding != "" && event.AgencyOfID(one.Name) != agency }
+	if agency != "" && slices.ContainsFunc(who, foreign) {
+		return visible.ProductsWedding(who[0].Wedding, "ask an admin to erase it")
+	}
+	return nil
+}
 
 // subjects holds a person once for each spelling of the address, or a couple once for each ID of its wedding.
 type subjects []*event.DataSubject
@@ -119,6 +158,43 @@ func outOfReach(who subjects, now time.Time, analytics bool) []elsewhere {
 	if analytics {
 		all = append(all, elsewhere{"records in the log that were already copied to ClickHouse", in(10 * time.Minute)},
 			elsewhere{"ClickHouse's old data files", "ClickHouse removes them (old_parts_lifetime, 8 minutes by default)"})
+	}
+	return all
+}
+
+// hasAddress reports whether the subject is a person with the address.
+func (all subjects) hasAddress(address string) bool {
+	return slices.ContainsFunc(all, func(who *event.DataSubject) bool { return who.Person != "" && who.In(address) })
+}
+
+// searchedAgencies returns the agencies whose settings a search covers. The empty ID stands for the installation.
+func (svc *Service) searchedAgencies(who subjects) []string {
+	if who[0].Limited() {
+		return []string{who[0].Agency}
+	}
+	return append([]string{""}, svc.cfg.Registry.Agencies.IDs()...)
+}
+
+// eraseAddresses removes a person's addresses from the stored settings. Those in the node's configuration remain.
+func (svc *Service) eraseAddresses(ctx context.Context, who subjects) error {
+	for _, agency := range svc.searchedAgencies(who) {
+		if err := svc.cfg.Settings.ClearAddresses(ctx, agency, who.hasAddress); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findAddresses returns the settings that have a person's address, with IDs such as plannerEmail and rose/replyTo.
+func (svc *Service) findAddresses(who subjects) (all []named) {
+	for _, agency := range svc.searchedAgencies(who) {
+		own := svc.cfg.Settings.Of(agency)
+		found := settings.AddressesIn(&own, who.hasAddress)
+		for _, name := range slices.Sorted(maps.Keys(found)) {
+			id := strings.TrimPrefix(agency+"/"+name, "/")
+			text, _ := json.Marshal(map[string]string{"id": id, "value": *found[name]}) // text cannot fail
+			all = append(all, named{"setting", id, text})
+		}
 	}
 	return all
 }

@@ -5,23 +5,16 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 )
 
-// AuditFilter is the filter for [Local.FindAudit].
+// AuditFilter selects audit records.
 type AuditFilter struct {
 	Actor   string `query:"actor" doc:"Who acted: admin:NAME, key:NAME, key:NAME/ID, person:NAME, webhook:INTEGRATION or system."`
 	Action  string `query:"action" doc:"An action such as integration.put, or a prefix such as integration for all actions on integrations."`
 	Target  string `query:"target" doc:"The id of the affected object."`
 	Outcome string `query:"outcome" doc:"ok, or an error code."`
 	op.Paging
-}
-
-func (svc *Service) declareAudit(r op.Router) {
-	svc.Audit = op.Add(r, "find-audit", "GET /api/audit", svc.findAudit, op.Needs(access.AuditRead),
-		"Search the audit log, newest first",
-		op.Details(op.LagNote+" Not available to API keys that are restricted to some channels and have no owner."))
 }
 
 func (svc *Service) findAudit(ctx context.Context, in *AuditFilter) (*op.Page[analytics.AuditRow], error) {

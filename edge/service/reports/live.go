@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
@@ -15,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// LiveInput selects live counts.
 type LiveInput struct {
 	By      string `query:"by" default:"overall" enum:"overall,vendor,integration" doc:"The dimension to group by."`
 	Key     string `query:"key" doc:"Filters by vendor or integration."`
@@ -33,7 +36,7 @@ type LiveReport struct {
 	Rows   []LiveRow           `json:"rows" nullable:"false"`
 }
 
-// LiveRow is a row of a [Live] report.
+// LiveRow is a row of a [LiveReport].
 type LiveRow struct {
 	Key string `json:"key"`
 	liveCounts
@@ -52,12 +55,6 @@ type liveCounts struct {
 	P50 event.Duration `json:"p50" doc:"Median latency of successful deliveries. Percentiles may be up to one sixteenth too high."`
 	P95 event.Duration `json:"p95"`
 	P99 event.Duration `json:"p99"`
-}
-
-func (svc *Service) declareLive(r op.Router) {
-	svc.Live = op.Add(r, "live", "GET /api/live", svc.live, op.Needs(access.DeliveriesRead),
-		"Get live counts for the last hour",
-		op.Details("Does not need ClickHouse. Counts are incomplete after a restart, and a successful replay does not cancel the earlier failure. An API key without access to all owners must use by=integration."))
 }
 
 func (svc *Service) live(ctx context.Context, in *LiveInput) (*LiveReport, error) {
@@ -132,4 +129,19 @@ func liveCountsOf(t *live.Figures) liveCounts {
 	counts := t.Counts
 	counts.Tally = t.Outcomes()
 	return liveCounts{counts, event.Duration(q[0]), event.Duration(q[1]), event.Duration(q[2])}
+}
+
+func (svc *Service) incidents(ctx context.Context, _ *op.None) (*op.Page[alerts.Incident], error) {
+	return op.Listed(svc.cfg.Incidents.Visible(ctx, svc.incidentViewer(op.CallerOf(ctx)), svc.cfg.Burning), ""), nil
+}
+
+// incidentViewer describes what a caller may learn from incidents.
+func (svc *Service) incidentViewer(c op.Caller) incidents.Viewer {
+	v := visible.IncidentViewer(c.Caller)
+	v.System = c.Has(access.StatusRead)
+	if c.Limited() {
+		v.Integrations = visible.IntegrationIDs(svc.cfg.Registry, c)
+		v.Manages = c.ManagesIntegration
+	}
+	return v
 }

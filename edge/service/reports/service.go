@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/settings"
 )
@@ -50,11 +51,11 @@ type Analytics interface {
 
 // Service has the operations. Its fields are those that in-process callers use. It is safe for concurrent use.
 type Service struct {
-	Live      op.Func[LiveInput, LiveReport]
-	Incidents op.Func[op.None, op.Page[alerts.Incident]]
-	Audit     op.Func[AuditFilter, op.Page[analytics.AuditRow]]
 	SLO       op.Func[SLOInput, analytics.SLOReport]
 	Series    op.Func[SeriesInput, analytics.SLOSeries]
+	Live      op.Func[LiveInput, LiveReport]
+	Audit     op.Func[AuditFilter, op.Page[analytics.AuditRow]]
+	Incidents op.Func[op.None, op.Page[alerts.Incident]]
 
 	cfg           Config
 	analyticsDown atomic.Bool // the last SLO query to ClickHouse failed, and that was logged
@@ -63,9 +64,28 @@ type Service struct {
 // New declares the operations in set.
 func New(set *op.Set, cfg Config) *Service {
 	svc := &Service{cfg: cfg}
-	svc.declareAnalytics(set.Under("analytics"))
-	svc.declareLive(set.Under("analytics"))
-	svc.declareAudit(set.Under("audit"))
-	svc.declareIncidents(set.Under("about"))
+	r := set.Under("analytics")
+	svc.SLO = op.Add(r, "slo", "GET /api/slo", svc.slo, op.Needs(access.DeliveriesRead),
+		"Get the SLO report",
+		op.Details("A delivery counts with its last known outcome, in the period in which it was due. Groups are sorted worst first. An agency's key gets the report for its own weddings. Any other API key without access to all owners must use by=integration. If ClickHouse is unavailable, reports by overall, vendor and integration fall back to the nodes' counts for the last hour. The source field shows which data was used."))
+	svc.Series = op.Add(r, "slo-series", "GET /api/slo/series", svc.series, op.Needs(access.DeliveriesRead),
+		"Get SLO results over time",
+		op.Details("Returns the series for one group. An agency's key gets the series for its own weddings. Any other API key without access to all owners can query only its own integrations."))
+	op.Add(r, "summary", "GET /api/summary", svc.summary, op.Needs(access.DeliveriesRead),
+		"Summarize deliveries by integration")
+
+	svc.Live = op.Add(r, "live", "GET /api/live", svc.live, op.Needs(access.DeliveriesRead),
+		"Get live counts for the last hour",
+		op.Details("Does not need ClickHouse. Counts are incomplete after a restart, and a successful replay does not cancel the earlier failure. An API key without access to all owners must use by=integration."))
+
+	r = set.Under("audit")
+	svc.Audit = op.Add(r, "find-audit", "GET /api/audit", svc.findAudit, op.Needs(access.AuditRead),
+		"Search the audit log, newest first",
+		op.Details(op.LagNote+" Not available to API keys that are restricted to some channels and have no owner."))
+
+	r = set.Under("about")
+	svc.Incidents = op.Add(r, "incidents", "GET /api/incidents", svc.incidents, op.Needs(access.IntegrationsRead),
+		"List active incidents, most severe first",
+		op.Details("These are the incidents shown on the admin page and in alerts. Each vendor has at most one. Node incidents require the scope "+string(access.StatusRead)+"."))
 	return svc
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/period"
+	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -24,6 +25,7 @@ type SLOFilter struct {
 	TimeZone string `query:"timeZone" doc:"The time zone of the month and of dates, such as Europe/Berlin. Default: UTC."`
 }
 
+// SLOInput selects an SLO report.
 type SLOInput struct {
 	SLOFilter
 	Compare bool `query:"compare" doc:"Adds each group's results in the period of the same length that ends at since. For a calendar month, that is the previous month."`
@@ -33,6 +35,7 @@ type SLOInput struct {
 // worstWeddings is the default limit for reports by wedding. A season has tens of thousands of weddings.
 const worstWeddings = 100
 
+// SeriesInput selects the results of one group over time.
 type SeriesInput struct {
 	SLOFilter
 	Key string `query:"key" doc:"The group to return, such as a vendor id. Leave it empty with by=overall."`
@@ -40,17 +43,6 @@ type SeriesInput struct {
 
 type summaryInput struct {
 	Since string `query:"since" doc:"An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data."`
-}
-
-func (svc *Service) declareAnalytics(r op.Router) {
-	svc.SLO = op.Add(r, "slo", "GET /api/slo", svc.slo, op.Needs(access.DeliveriesRead),
-		"Get the SLO report",
-		op.Details("A delivery counts with its last known outcome, in the period in which it was due. Groups are sorted worst first. An agency's key gets the report for its own weddings. Any other API key without access to all owners must use by=integration. If ClickHouse is unavailable, reports by overall, vendor and integration fall back to the nodes' counts for the last hour. The source field shows which data was used."))
-	svc.Series = op.Add(r, "slo-series", "GET /api/slo/series", svc.series, op.Needs(access.DeliveriesRead),
-		"Get SLO results over time",
-		op.Details("Returns the series for one group. An agency's key gets the series for its own weddings. Any other API key without access to all owners can query only its own integrations."))
-	op.Add(r, "summary", "GET /api/summary", svc.summary, op.Needs(access.DeliveriesRead),
-		"Summarize deliveries by integration")
 }
 
 func (svc *Service) slo(ctx context.Context, in *SLOInput) (*analytics.SLOReport, error) {
@@ -161,4 +153,36 @@ func (svc *Service) summary(ctx context.Context, in *summaryInput) (*summary, er
 		return !visible.Reachable(svc.cfg.Registry, c, s.Integration)
 	})
 	return &summary{since, items}, op.AnalyticsFailed(err)
+}
+
+// addNames adds the names that the caller may see to a report. It copies the lists, which the store may share.
+func (svc *Service) addNames(c op.Caller, report *analytics.SLOReport) {
+	report.Rows, report.Burnt.Weddings, report.Unsent = slices.Clone(report.Rows), slices.Clone(report.Burnt.Weddings), slices.Clone(report.Unsent)
+	for i := range report.Rows {
+		report.Rows[i].Name = svc.groupName(c, report.By, report.Rows[i].Key)
+	}
+	for i, w := range report.Burnt.Weddings {
+		report.Burnt.Weddings[i].Name = svc.groupName(c, analytics.ByWedding, w.Key)
+	}
+	for i, w := range report.Unsent {
+		report.Unsent[i].Name = svc.groupName(c, analytics.ByWedding, w.Key)
+	}
+}
+
+// groupName returns the name of a wedding, an integration or an agency, or "".
+func (svc *Service) groupName(c op.Caller, by analytics.Dimension, key string) string {
+	switch {
+	case by == analytics.ByWedding && visible.MayReadWeddings(c.Caller):
+		if e := visible.LookupWedding(svc.cfg.Weddings, c.Caller, key); e != nil {
+			return e.Couple
+		}
+	case by == analytics.ByIntegration && c.Has(access.IntegrationsRead):
+		if e, ok := svc.cfg.Registry.Lookup(key); ok {
+			return present.IntegrationTitle(&e.Integration, svc.cfg.Contacts.NameOf(e.Integration.Owner))
+		}
+	case by == analytics.ByAgency && key != "":
+		agency, _ := svc.cfg.Settings.Agency(key) // a deleted agency has no name
+		return agency.Name
+	}
+	return ""
 }

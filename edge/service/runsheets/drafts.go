@@ -3,12 +3,10 @@ package runsheets
 import (
 	"context"
 	"errors"
-	"net/http"
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/editing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/input/schedule"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
@@ -17,20 +15,6 @@ import (
 
 // MaxDraftBytes limits the body of a request that changes a draft.
 const MaxDraftBytes = schedule.MaxBytes*4/3 + 64<<10
-
-func (svc *Service) declareDrafts(r op.Router) {
-	svc.Draft = op.Add(r, "get-draft", "GET /api/weddings/{id}/draft", svc.getDraft, op.Needs(access.WeddingsRead),
-		"Get a wedding's draft",
-		op.Details("Every wedding has one, which its planners share. To send it, PATCH the wedding with its revision as draft."+op.PlannersOnlyDoc))
-	svc.PutDraft = op.Add(r, "put-draft", "PUT /api/weddings/{id}/draft", svc.putDraft, op.Needs(access.WeddingsWrite),
-		"Save a draft, without notifying anybody", op.MaxBody(MaxDraftBytes),
-		op.Details("The response is 412 if the draft or the wedding has changed since the given revision."+op.PlannersOnlyDoc))
-	svc.AddDraftItems = op.Add(r, "add-draft-items", "POST /api/weddings/{id}/draft/items", svc.addDraftItems, op.Needs(access.WeddingsWrite),
-		"Add items to a draft from text, a file or another wedding", op.MaxBody(MaxDraftBytes), op.Responds(http.StatusOK),
-		op.Details("A revised sheet updates the items with its titles, so the call can be repeated."+op.PlannersOnlyDoc))
-	svc.DeleteDraft = op.AddAction(r, "delete-draft", "DELETE /api/weddings/{id}/draft", svc.deleteDraft, op.Needs(access.WeddingsWrite),
-		"Discard a draft's changes", op.Details("The wedding stays as it is."+op.PlannersOnlyDoc))
-}
 
 func (svc *Service) getDraft(ctx context.Context, in *op.Wedding) (*editing.DraftView, error) {
 	w, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, weddings.DraftsArePlanners)
@@ -46,17 +30,16 @@ func (svc *Service) putDraft(ctx context.Context, in *op.WeddingWith[editing.Dra
 	if err := changes.CheckFacts(); err != nil {
 		return nil, err
 	}
-	view, err := svc.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (editing.Draft, error) {
+	return svc.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (editing.Draft, error) {
 		if in.Body.Revision != w.Editor().DraftRevision() {
 			return editing.Draft{}, weddings.ErrDraftChanged(w, in.Body.Revision)
 		}
 		return w.Editor().EditDraft(in.Body)
 	})
-	return view, err
 }
 
 func (svc *Service) deleteDraft(ctx context.Context, in *op.Wedding) (err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "wedding.draft.delete", in.ID, "", err) }()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.draft.delete", in.ID, "", &err)
 	_, err = svc.changeDraft(ctx, in.ID, func(*wedding.Wedding) (editing.Draft, error) { return editing.Draft{}, nil })
 	return err
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -58,7 +57,7 @@ type ItemEdit struct {
 }
 
 type itemInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	op.Wedding
 	Item string `path:"item" maxLength:"256" doc:"The item's id, such as set-up."`
 }
 
@@ -78,33 +77,10 @@ type patchScheduleInput struct {
 	Body weddings.ScheduleChanges
 }
 
+// DelayInput says how late a wedding runs.
 type DelayInput struct {
 	ScheduleEdit
 	Body runsheet.Delay
-}
-
-func (svc *Service) declareSchedule(r op.Router) {
-	const (
-		outcome = " Only the people whom the change concerns are notified. If-Match and the status 202 work as they do for a change of the wedding."
-		own     = " A supplier's key can change only the items that name that supplier." + outcome
-		delays  = " A supplier's key is refused." + outcome
-	)
-	op.Add(r, "get-schedule", "GET /api/weddings/{id}/schedule", svc.getSchedule, op.ReadsWeddings(),
-		"Get a wedding's schedule", op.Tagged(func(s *Schedule) uint64 { return s.Version }), op.Details("For a supplier's key, * stands for an item's other participants."))
-	op.Add(r, "patch-schedule", "PATCH /api/weddings/{id}/schedule", svc.patchSchedule, op.Needs(access.WeddingsWrite),
-		"Create, replace or remove several items as one change", changed(), op.ValidatesOwnBody, op.Details("Items that the body does not name are kept."+own))
-	op.Add(r, "get-schedule-item", "GET /api/weddings/{id}/schedule/{item}", svc.getItem, op.ReadsWeddings(),
-		"Get an item of the schedule", op.Tagged(func(i *versionedItem) uint64 { return i.version }))
-	op.Add(r, "put-schedule-item", "PUT /api/weddings/{id}/schedule/{item}", svc.writeItem(false), op.Needs(access.WeddingsWrite),
-		"Create or replace an item", changed(), op.ValidatesOwnBody, op.Details("An item needs a title, and one of time, after and start. The time of the item ceremony is the wedding's start."+own))
-	op.Add(r, "patch-schedule-item", "PATCH /api/weddings/{id}/schedule/{item}", svc.writeItem(true), op.Needs(access.WeddingsWrite),
-		"Change some fields of an item", changed(), op.ValidatesOwnBody, op.Details("null clears a field. Giving time clears after and offset, and giving after clears time and day."+own))
-	op.Add(r, "delete-schedule-item", "DELETE /api/weddings/{id}/schedule/{item}", svc.deleteItem, op.Needs(access.WeddingsWrite),
-		"Remove an item", changed(), op.Details("The ceremony, and an item that another one follows, cannot be removed."+own))
-	svc.PutDelay = op.Add(r, "put-delay", "PUT /api/weddings/{id}/delay", svc.putDelay, op.Needs(access.WeddingsWrite),
-		"Say how late the day runs", changed(), op.Details("Moves the items that have not started, except fixed ones. Several adjustments in a row result in one short message."+delays))
-	op.Add(r, "delete-delay", "DELETE /api/weddings/{id}/delay", svc.deleteDelay, op.Needs(access.WeddingsWrite),
-		"Undo the delay", changed(), op.Details("Items that have started keep their times."+delays))
 }
 
 func scheduleOf(version uint64, s runsheet.RunSheet) Schedule {
@@ -203,7 +179,7 @@ func (svc *Service) editSchedule(ctx context.Context, in ItemEdit, action, detai
 	edit func(w *wedding.Wedding, author facts.Owner) (facts.Changes, error),
 ) (_ *ChangedSchedule, err error) {
 	if !in.DryRun {
-		defer func() { svc.cfg.Audit.Record(ctx, nil, action, in.ID, fmt.Sprintf("%.256s", detail), err) }()
+		defer svc.cfg.Audit.Finish(ctx, action, in.ID, fmt.Sprintf("%.256s", detail), &err)
 	}
 	if _, _, err := visible.Wedding(ctx, svc.cfg.Weddings, in.ID); err != nil {
 		return nil, err

@@ -20,10 +20,12 @@ type Agency struct {
 	registry.Settings
 }
 
+// AgencyInput names an agency.
 type AgencyInput struct {
 	ID string `path:"id" doc:"The agency."`
 }
 
+// PatchAgencyInput names an agency and the changes of its settings.
 type PatchAgencyInput struct {
 	ID   string `path:"id" doc:"The agency: 1 to 36 characters from A-Z a-z 0-9 _ and -."`
 	Body Change
@@ -31,16 +33,6 @@ type PatchAgencyInput struct {
 
 // agencyID leaves room in a channel's segment for the IDs that the agency chooses. A dot would make those ambiguous.
 var agencyID = regexp.MustCompile(`^[A-Za-z0-9_-]{1,36}$`)
-
-func (svc *Service) declareAgencies(r op.Router) {
-	svc.ListAgencies = op.Add(r, "list-agencies", "GET /api/agencies", svc.listAgencies, op.Needs(access.Admin),
-		"List the agencies, with the settings that they have changed")
-	op.Add(r, "get-agency", "GET /api/agencies/{id}", svc.getAgency, op.Needs(access.Admin),
-		"Get an agency, with the settings that it has changed")
-	svc.PatchAgency = op.Add(r, "patch-agency", "PATCH /api/agencies/{id}", svc.patchAgency, op.Needs(access.Admin),
-		"Create an agency, or change its settings",
-		op.Details("A new agency needs a name. Its id must not be the agencyId of an existing API key, which would gain rights."))
-}
 
 func (svc *Service) getAgency(_ context.Context, in *AgencyInput) (*Agency, error) {
 	out, err := svc.Agency(in.ID)

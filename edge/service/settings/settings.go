@@ -70,14 +70,6 @@ func settingName(given string) string {
 	return ""
 }
 
-func (svc *Service) declareSettings(r op.Router) {
-	const whose = "An agency's API key has the agency's settings, whose defaults are the installation's."
-	svc.Get = op.Add(r, "get-settings", "GET /api/settings", svc.getSettings, op.ReadsWeddings(),
-		"Get the settings that can change while the nodes run", op.Details(whose+op.PlannersOnlyDoc))
-	svc.Patch = op.Add(r, "patch-settings", "PATCH /api/settings", svc.patchSettings, op.Needs(access.SettingsWrite),
-		"Change settings on all nodes", op.Details("Settings that are left out keep their values. A locked setting is refused. "+whose))
-}
-
 // locked returns the settings that the caller cannot change for an agency, or for the installation.
 func (svc *Service) locked(c op.Caller, agency string) []string {
 	switch {
@@ -104,7 +96,7 @@ func (svc *Service) getSettings(ctx context.Context, _ *op.None) (*Setup, error)
 }
 
 func (svc *Service) patchSettings(ctx context.Context, in *op.Body[Change]) (_ *Setup, err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "settings.change", "", in.Body.names(), err) }()
+	defer svc.cfg.Audit.Finish(ctx, "settings.change", "", in.Body.names(), &err)
 	if err = op.RequirePlanner(ctx, "the settings are the planner's"); err == nil {
 		err = svc.changeSettings(ctx, op.CallerOf(ctx).Agency(), in.Body)
 	}

@@ -3,6 +3,7 @@ package settings
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// Agency returns an agency, or a problem if there is none. It checks no permissions.
 func (svc *Service) Agency(id string) (Agency, error) {
 	if !svc.HasAgency(id) {
 		return Agency{}, problem.New(problem.AgencyUnknown, "there is no agency %.80q; an admin creates it with PATCH /api/agencies/{id}", id)
@@ -22,6 +24,7 @@ func (svc *Service) Agency(id string) (Agency, error) {
 	return Agency{id, svc.Stored(id).Settings}, nil
 }
 
+// HasAgency reports whether an agency exists.
 func (svc *Service) HasAgency(id string) bool {
 	return id != "" && svc.cfg.Registry.Settings.Stored(id) != nil
 }
@@ -54,7 +57,12 @@ func (svc *Service) Of(agency string) registry.Settings {
 	return s
 }
 
-// Installation is SettingsOf for the installation.
+// OfCaller returns the settings that are in effect for the caller's agency, or else for the installation.
+func (svc *Service) OfCaller(ctx context.Context) registry.Settings {
+	return svc.Of(op.CallerOf(ctx).Agency())
+}
+
+// Installation returns the settings that are in effect for the installation.
 func (svc *Service) Installation() registry.Settings { return svc.Of("") }
 
 // InSettings reports whether the settings of the installation or an agency name an integration as an account.
@@ -82,4 +90,27 @@ func (svc *Service) NoteTest(ctx context.Context, id string, failed bool) {
 		}
 		return nil
 	})
+}
+
+// AddressesIn returns the settings that have a matching address, by their JSON names.
+func AddressesIn(s *registry.Settings, matches func(address string) bool) map[string]*string {
+	all := map[string]*string{"plannerEmail": &s.PlannerEmail, "plannerMobile": &s.PlannerMobile, "replyTo": &s.ReplyTo}
+	maps.DeleteFunc(all, func(_ string, address *string) bool { return *address == "" || !matches(*address) })
+	return all
+}
+
+// ClearAddresses removes the matching addresses from the stored settings of an agency or the installation.
+func (svc *Service) ClearAddresses(ctx context.Context, agency string, matches func(address string) bool) error {
+	names := slices.Sorted(maps.Keys(AddressesIn(&svc.Stored(agency).Settings, matches)))
+	if len(names) == 0 {
+		return nil
+	}
+	err := svc.cfg.Registry.Settings.Change(ctx, agency, func(r *registry.Stored) error {
+		for _, address := range AddressesIn(&r.Settings, matches) {
+			*address = ""
+		}
+		return nil
+	})
+	svc.cfg.Audit.Record(ctx, op.AgencyOrNone(agency), "settings.change", "", strings.Join(names, ", "), err)
+	return err
 }

@@ -22,7 +22,7 @@ type Supplier struct {
 	Channels          []string
 	Upcoming          int              // the number of weddings from today on, without cancelled ones
 	Next              []*wedding.Entry // the first of them
-	Integrations      []string         // the IDs of those that the caller manages; set by [Local.FindSuppliers]
+	Integrations      []string         // the IDs of those that the caller manages; set by [Service.Find]
 
 	works  bool             // on one of the caller's weddings
 	unread []*wedding.Entry // the weddings that may still be read for the details, in that order
@@ -33,12 +33,16 @@ const (
 	supplierRecords  = 3  // records to read before a supplier counts as unnamed
 )
 
-// named returns the participants of all weddings, by [wedding.Owner.String]. It reads no wedding of a supplier whose contact
-// has a name and a role, so Phone and Channels need [Local.CompleteSuppliers]. It has the same requirements as get-preflight.
+// named returns the participants of all weddings, by [facts.Owner.String]. It reads no wedding of a supplier whose contact
+// has a name and a role, so Phone and Channels may be missing. The caller must be a planner who may read weddings.
 func (svc *Service) named(ctx context.Context) (map[string]*Supplier, error) {
-	all, err := svc.indexedSuppliers(ctx)
+	_, workloads, err := svc.workloads(ctx)
 	if err != nil {
-		return all, err
+		return nil, err
+	}
+	all := map[string]*Supplier{}
+	for owner := range workloads {
+		all[owner] = svc.indexedSupplier(ctx, owner, true)
 	}
 	return all, svc.nameSuppliers(ctx, slices.Collect(maps.Values(all)))
 }
@@ -59,16 +63,6 @@ func (svc *Service) nameSuppliers(ctx context.Context, all []*Supplier) error {
 func (svc *Service) nameAndRole(owner facts.Owner) (name, role string) {
 	c := cmp.Or(svc.cfg.Registry.Contacts.Get(registry.ContactID(owner)), &registry.Contact{})
 	return c.Name, c.Role
-}
-
-// indexedSuppliers returns what the index says about the suppliers.
-func (svc *Service) indexedSuppliers(ctx context.Context) (map[string]*Supplier, error) {
-	_, workloads, err := svc.workloads(ctx)
-	all := map[string]*Supplier{}
-	for owner := range workloads {
-		all[owner] = svc.indexedSupplier(ctx, owner, true)
-	}
-	return all, err
 }
 
 // setWeddings notes the supplier's weddings, which must be in the order of the index. The details come from the next weddings,
@@ -92,10 +86,10 @@ func (s *Supplier) setWeddings(entries []*wedding.Entry, now time.Time) {
 	}
 }
 
-// complete adds the details from their weddings to some results of [Local.SupplierNames], or to copies of them.
-// It has the same requirements as get-preflight.
+// complete adds the details from their weddings to some suppliers.
+// The caller must be a planner who may read weddings.
 func (svc *Service) complete(ctx context.Context, suppliers []*Supplier) error {
-	return op.Plan(ctx, svc.cfg.Audit, func(ctx context.Context) error {
+	return op.Plan(ctx, svc.cfg.Audit, "find-suppliers", func(ctx context.Context) error {
 		for range supplierRecords {
 			waiting := map[*wedding.Entry][]*Supplier{}
 			for _, s := range suppliers {
@@ -130,9 +124,9 @@ func (s *Supplier) complete(w *wedding.Wedding) {
 	}
 }
 
-// Methods returns the ways in which mappings reach a supplier. It has the same requirements as get-preflight.
+// Methods returns the ways in which mappings reach a supplier. The caller must be a planner who may read weddings.
 func (svc *Service) Methods(ctx context.Context, s *Supplier) (methods []tracking.Method, err error) {
-	err = op.Plan(ctx, svc.cfg.Audit, func(context.Context) error {
+	err = op.Plan(ctx, svc.cfg.Audit, "find-suppliers", func(context.Context) error {
 		methods = svc.cfg.Weddings.Directory().Methods(&wedding.Wedding{}, &team.Participant{Owner: s.Owner, Channels: s.Channels})
 		return nil
 	})

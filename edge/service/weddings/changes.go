@@ -2,6 +2,7 @@ package weddings
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,13 +19,14 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // Changes holds new values for a wedding's facts as JSON, by the names that they have in [wedding.View].
 type Changes map[string]json.RawMessage
 
-// The fields of WeddingChanges that are not facts.
+// The fields of Changes that are not facts.
 const (
 	dryRunField = "dryRun"
 	ItemsField  = "items"
@@ -37,7 +39,7 @@ const (
 // MaxNoteChars limits the planner's note in a change.
 const MaxNoteChars = 1000
 
-// changeField describes a field of WeddingChanges.
+// changeField describes a field of Changes.
 type changeField struct{ name, kind, doc string }
 
 // changeFields is read-only.
@@ -87,7 +89,7 @@ func (c Changes) check() error {
 	return nil
 }
 
-// CheckFacts is like check, but also refuses the fields that are not facts.
+// CheckFacts checks the names and the types of the fields, and refuses the fields that are not facts.
 func (c Changes) CheckFacts() error {
 	for _, name := range slices.Sorted(maps.Keys(c)) {
 		if isOption(name) || name == ItemsField {
@@ -160,7 +162,7 @@ func (c Changes) resolve(w *wedding.Wedding, author facts.Owner) (changes facts.
 	return changes, err
 }
 
-// checkChange returns why a field is invalid, or "". [wedding.Wedding.Announce] checks its value further.
+// checkChange returns why a field is invalid, or "". Its value is checked further when the edit is prepared.
 func checkChange(name string, raw json.RawMessage) string {
 	at := slices.IndexFunc(changeFields, func(f changeField) bool { return f.name == name })
 	if at < 0 {
@@ -209,8 +211,10 @@ func changeNames() string {
 	return strings.Join(slices.DeleteFunc(names, isOption), ", ")
 }
 
+// DraftsArePlanners is the reason why a draft requires a planner; see [op.RequirePlanner].
 const DraftsArePlanners = "only planners see a draft"
 
+// ErrDraftChanged returns the problem for a revision that a wedding's draft no longer has.
 func ErrDraftChanged(w *wedding.Wedding, revision uint64) error {
 	return problem.New(problem.PreconditionFailed, "the draft has revision %d, not %d; fetch it again and retry", w.Editor().DraftRevision(), revision)
 }
@@ -226,4 +230,45 @@ func draftChanges(w *wedding.Wedding, raw json.RawMessage) (facts.Changes, error
 		err = ErrDraftChanged(w, revision)
 	}
 	return changes, err
+}
+
+const (
+	confirmField = "confirm"
+	nobody       = "-" // stands for an empty list in a query
+)
+
+// confirmers returns the rows that a request names as those who must confirm it. It returns nil if the request does not say.
+func (in *PatchInput) confirmers() ([]string, error) {
+	raw := in.Body[confirmField]
+	switch {
+	case raw != nil && in.Confirm != "":
+		return nil, &event.FieldError{Field: confirmField, Reason: "is in both the query and the body; leave one out"}
+	case raw != nil:
+		rows := []string{}
+		if json.Unmarshal(raw, &rows) != nil {
+			return nil, &event.FieldError{Field: confirmField, Reason: fmt.Sprintf(`%.80s must be a list of ids, such as ["42"], or [] for nobody`, raw)}
+		}
+		return rows, nil
+	case in.Confirm == "":
+		return nil, nil
+	case in.Confirm == nobody:
+		return []string{}, nil
+	}
+	return lists.Map(strings.Split(in.Confirm, ","), strings.TrimSpace), nil
+}
+
+// audience returns who must confirm a change of w, or nil if the request does not say.
+func (svc *Service) audience(ctx context.Context, in *PatchInput, w *wedding.Wedding) (*event.Audience, error) {
+	rows, err := in.confirmers()
+	if rows == nil {
+		return nil, err
+	}
+	if err := op.RequirePlanner(ctx, "only the planner decides who must confirm a change"); err != nil {
+		return nil, err
+	}
+	audience, err := w.Book().Audience(rows)
+	if err != nil {
+		return nil, &event.FieldError{Field: confirmField, Reason: err.Error()}
+	}
+	return audience, nil
 }

@@ -9,38 +9,23 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// SettleInput names the conflict to settle in favor of its other value.
 type SettleInput struct {
 	ID    string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Fact  string `path:"fact" maxLength:"256" doc:"The fact that the conflict is about, such as status or item:set-up."`
 	Value string `query:"value" maxLength:"1000" doc:"If set, the response is 412 unless the conflict's otherValue is still this one."`
 }
 
-func (svc *Service) declareConflicts(r op.Router) {
-	const outcome = " Everyone is notified as of any other change."
-	svc.UndoConflict = op.Add(r, "undo-conflict", "POST /api/weddings/{id}/conflicts/{fact}/undo", svc.settleConflict(facts.Overwritten), op.Needs(access.WeddingsWrite),
-		"Undo the change that caused a conflict", changed(),
-		op.Details("Restores the value that was overwritten, for example by a supplier who cancelled or moved the wedding."+outcome+op.PlannersOnlyDoc))
-	svc.AcceptProposal = op.Add(r, "accept-proposal", "POST /api/weddings/{id}/conflicts/{fact}/accept", svc.settleConflict(facts.Disputed), op.Needs(access.WeddingsWrite),
-		"Accept a proposed value", changed(),
-		op.Details("Sets the value of a disputed conflict, and any others that were proposed together with it."+outcome+op.PlannersOnlyDoc))
-	svc.DismissConflict = op.AddAction(r, "dismiss-conflict", "DELETE /api/weddings/{id}/conflicts/{fact}", svc.dismissConflict, op.Needs(access.WeddingsWrite),
-		"Dismiss a conflict or a problem",
-		op.Details("Hides the conflict until its values change. If there is none, it hides the problems with that name."+op.PlannersOnlyDoc))
-}
-
 // settleConflict returns the handler that settles a conflict of one kind in favor of its other value.
 func (svc *Service) settleConflict(kind string) func(context.Context, *SettleInput) (*PatchedWedding, error) {
 	verb := map[string]string{facts.Overwritten: "undo", facts.Disputed: "accept"}[kind]
 	return func(ctx context.Context, in *SettleInput) (_ *PatchedWedding, err error) {
-		defer func() {
-			svc.cfg.Audit.Record(ctx, nil, "wedding.conflict."+verb, in.ID, fmt.Sprintf("%.128s", in.Fact), err)
-		}()
+		defer svc.cfg.Audit.Finish(ctx, "wedding.conflict."+verb, in.ID, fmt.Sprintf("%.128s", in.Fact), &err)
 		if _, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, "only the planner settles conflicts"); err != nil {
 			return nil, err
 		}
@@ -61,13 +46,14 @@ func (svc *Service) settleConflict(kind string) func(context.Context, *SettleInp
 	}
 }
 
+// ConflictInput names a conflict.
 type ConflictInput struct {
 	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Fact string `path:"fact" maxLength:"256" doc:"The fact that the conflict is about, such as guestCount or item:set-up."`
 }
 
 func (svc *Service) dismissConflict(ctx context.Context, in *ConflictInput) (err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "wedding.conflict.dismiss", in.ID, in.Fact, err) }()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.conflict.dismiss", in.ID, in.Fact, &err)
 	if _, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, "conflicts are for the planner to decide"); err != nil {
 		return err
 	}

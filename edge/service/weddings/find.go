@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Filter is the filter for [Local.FindWeddings]. Empty fields match everything, and Limit defaults to 100.
+// Filter selects weddings. Empty fields match everything, and Limit defaults to 100.
 type Filter struct {
 	Name    string `query:"name" maxLength:"120" doc:"Words from the couple's name, in any order. Case and accents are ignored."`
 	From    string `query:"from" example:"2027-06-01" doc:"The first local date to include."`
@@ -30,16 +30,8 @@ type Filter struct {
 	Owner   string `query:"owner" maxLength:"1024" doc:"Lists only the weddings that this owner sees, such as supplierId=42. Separate several variables with commas. It requires a planner's API key."`
 }
 
+// FoundWedding is a wedding in a list.
 type FoundWedding present.Listed
-
-func (svc *Service) declareFindWeddings(r op.Router) {
-	svc.Find = op.Add(r, "weddings-by-name", "GET /api/weddings", svc.findWeddings, op.ReadsWeddings(),
-		"List weddings by date or by the couple's name",
-		op.Details("Weddings are ordered by their start. Those without a date come last, and only if from and to are not set."))
-	svc.Get = op.Add(r, "get-wedding", "GET /api/weddings/{id}", svc.getWedding, op.ReadsWeddings(),
-		"Get a wedding's current facts", tagged(),
-		op.Details("The ETag is the wedding's version. A published event is included a few milliseconds after it was accepted."))
-}
 
 func (svc *Service) getWedding(ctx context.Context, in *op.Wedding) (*wedding.View, error) {
 	w, viewer, err := visible.Wedding(ctx, svc.cfg.Weddings, in.ID)
@@ -157,4 +149,46 @@ func (svc *Service) describeWeddings(ctx context.Context, entries []*wedding.Ent
 		items[i] = FoundWedding(row)
 	})
 	return slices.DeleteFunc(items, func(w FoundWedding) bool { return w.ID == "" }), err
+}
+
+// CoupleName returns the name of a wedding's couple from memory. It returns "" if the name is unknown or the caller
+// may not see it. The owner of the integration, if any, may have named a wedding that is otherwise unknown.
+func (svc *Service) CoupleName(ctx context.Context, weddingID, integration string) string {
+	if e := visible.LookupWedding(svc.cfg.Weddings, op.CallerOf(ctx).Caller, weddingID, svc.integrationOwner(integration)); e != nil && visible.MayReadWeddings(op.CallerOf(ctx).Caller) {
+		return e.Couple
+	}
+	return ""
+}
+
+// WeddingID returns the id of the wedding that has the given id or alias, from memory. It returns id itself if the
+// caller can see no such wedding.
+func (svc *Service) WeddingID(ctx context.Context, id string) string {
+	return visible.WeddingIDs(svc.cfg.Weddings, op.CallerOf(ctx).Caller, id)[0]
+}
+
+// LinkedID returns the ID with which a page can open the wedding with this ID or alias, according to the index in memory. It
+// returns "" if the caller may see no such wedding.
+func (svc *Service) LinkedID(ctx context.Context, id string) string {
+	e := visible.LookupWedding(svc.cfg.Weddings, op.CallerOf(ctx).Caller, id)
+	switch {
+	case e == nil || e.Private != "" || !visible.MayReadWeddings(op.CallerOf(ctx).Caller):
+		return ""
+	case visible.RequireOneWedding(svc.cfg.Weddings, op.CallerOf(ctx).Caller, event.ParseWeddingName(id), e) != nil:
+		return e.ID
+	}
+	return id
+}
+
+// HasDraft reports whether a wedding has a draft that the caller may see, according to the index in memory.
+func (svc *Service) HasDraft(ctx context.Context, id string) bool {
+	e := visible.LookupWedding(svc.cfg.Weddings, op.CallerOf(ctx).Caller, id)
+	return e != nil && e.Drafted && op.CallerOf(ctx).Plans()
+}
+
+// integrationOwner returns the owner of an integration, or nil if there is none.
+func (svc *Service) integrationOwner(id string) facts.Owner {
+	if e, ok := svc.cfg.Registry.Lookup(id); ok {
+		return e.Integration.Principal()
+	}
+	return nil
 }

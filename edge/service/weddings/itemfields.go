@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// ItemFields holds the fields of a [wedding.ScheduledItem] that a request gives.
+// ItemFields holds the fields of a [runsheet.ScheduledItem] that a request gives.
 type ItemFields map[string]json.RawMessage
 
 // Schema implements [huma.SchemaProvider].
@@ -148,7 +148,7 @@ func (f ItemFields) read(w *wedding.Wedding, old runsheet.ScheduledItem, partial
 	return item, err
 }
 
-// withHidden returns the participants that a supplier has given an item, with [wedding.Others] replaced by those of the
+// withHidden returns the participants that a supplier has given an item, with [runsheet.Others] replaced by those of the
 // current ones whom the supplier cannot see. Any other ID is refused alike, so that the supplier cannot probe for it.
 func withHidden(w *wedding.Wedding, supplier facts.Owner, given, current []string) (all []string, err error) {
 	own := func(id string) bool {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -22,6 +23,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// PatchInput names a wedding and its changes.
 type PatchInput struct {
 	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases. wedding:8 and couple:8 say which kind of id it is."`
 	IfMatch     string `header:"If-Match" doc:"The ETag of the version to change."`
@@ -60,14 +62,6 @@ type PatchedWedding struct {
 
 // Outcome returns the wedding's stored version, which a dry run does not change, and whether the change is incomplete.
 func (p *PatchedWedding) Outcome() op.Outcome { return p.outcome }
-
-func (svc *Service) declarePatchWedding(r op.Router) {
-	svc.Patch = op.Add(r, "patch-wedding", "PATCH /api/weddings/{id}", svc.patchWedding, op.Needs(access.WeddingsWrite),
-		"Change a wedding's facts", changed(), op.ValidatesOwnBody,
-		op.Details("Publishes the usual events for the values that differ, on the channels of the couple and of each participant. "+
-			"It creates the wedding if there is none, unless the API key is bound to a supplier or a couple. If the wedding's version is not that of If-Match, the response is 412. "+
-			"It is 202 if the change is only proposed, or is still pending."))
-}
 
 func (svc *Service) patchWedding(ctx context.Context, in *PatchInput) (_ *PatchedWedding, err error) {
 	if err := visible.ScopeWedding(ctx, svc.cfg.Weddings, &in.ID); err != nil {
@@ -217,4 +211,50 @@ func (svc *Service) planPatch(
 func (p *patchPlan) shows(channel string) bool {
 	participant := p.wedding.Participants.ParticipantOn(channel)
 	return participant == nil || p.who.Reaches(channel) || visible.SeesParticipant(p.who, p.viewer, participant)
+}
+
+// errNoChange ends an edit that has nothing to do.
+var errNoChange = errors.New("nothing changes")
+
+// Apply is like Patch, for the edit that fill describes, and does nothing if that has no changes. It calls fill again after a
+// concurrent change.
+func (svc *Service) Apply(ctx context.Context, id string, fill func(*wedding.Wedding, *weddings.Edit) error) error {
+	return op.Do(ctx, svc.cfg.Audit, "patch-wedding", op.Needs(access.WeddingsWrite), func(ctx context.Context) error {
+		var names []string
+		_, err := svc.Edit(ctx, &PatchInput{ID: id}, func(w *wedding.Wedding, e *weddings.Edit) error {
+			err := fill(w, e)
+			names = slices.Sorted(maps.Keys(e.Changes))
+			if err == nil && len(names) == 0 {
+				return errNoChange
+			}
+			return err
+		})
+		if errors.Is(err, errNoChange) {
+			return nil
+		}
+		svc.cfg.Audit.Record(ctx, nil, "wedding.patch", id, fmt.Sprintf("%.256s", strings.Join(names, ", ")), err)
+		return err
+	})
+}
+
+// ReadFacts checks and sanitizes new values, as Patch does.
+func (svc *Service) ReadFacts(changes facts.Changes) (facts.Changes, error) {
+	read, _, err := Changes(changes).read(svc.cfg.Publisher)
+	return read, err
+}
+
+// HasChanges reports whether a wedding has some values already. pending means that the values are published but not saved.
+func (svc *Service) HasChanges(ctx context.Context, id string, changes facts.Changes) (applied, pending bool) {
+	read, err := svc.ReadFacts(changes)
+	if err != nil {
+		return false, false
+	}
+	p, err := svc.planPatch(ctx, &PatchInput{ID: id}, func(w *wedding.Wedding, e *weddings.Edit) (err error) {
+		e.Changes, err = Changes(read).resolve(w, e.Author)
+		return err
+	})
+	if err != nil || len(p.Events) > 0 {
+		return false, false
+	}
+	return true, p.stored != p.wedding.Version
 }

@@ -103,10 +103,9 @@ func (svc *Service) clashes(ctx context.Context, w *wedding.Wedding, participant
 	return all, err
 }
 
-// Clashes returns the other weddings at which a participant works on one of the same days. It has the same requirements as
-// get-preflight.
+// Clashes returns the other weddings at which a participant works on one of the same days. The caller must be a planner who may read weddings.
 func (svc *Service) Clashes(ctx context.Context, id, participant string) (all []WeddingClash, err error) {
-	err = op.Plan(ctx, svc.cfg.Audit, func(ctx context.Context) error {
+	err = op.Plan(ctx, svc.cfg.Audit, "list-clashes", func(ctx context.Context) error {
 		w, _, err := visible.Wedding(ctx, svc.cfg.Weddings, id)
 		if err != nil {
 			return err

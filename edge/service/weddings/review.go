@@ -8,7 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 )
@@ -38,18 +37,6 @@ const (
 	// reviewTimeout is long because every upcoming wedding is stored again.
 	reviewTimeout = 10 * time.Minute
 )
-
-func (svc *Service) declareReview(r op.Router) {
-	svc.Unreviewed = op.Add(r, "list-unreviewed", "GET /api/review", svc.listUnreviewed, op.Needs(access.WeddingsRead),
-		"List the upcoming weddings that await review after a restore",
-		op.Details("They may lack changes and answers, so their reminders are paused."+op.PlannersOnlyDoc))
-	svc.ReviewAll = op.Add(r, "review-weddings", "POST /api/review", svc.reviewWeddings, op.Needs(access.WeddingsWrite),
-		"Mark all weddings as reviewed after a restore", op.Timeout(reviewTimeout),
-		op.Details("Their reminders resume. The call may be repeated."+op.PlannersOnlyDoc))
-	svc.Review = op.Add(r, "review-wedding", "POST /api/weddings/{id}/review", svc.reviewWedding, op.Needs(access.WeddingsWrite),
-		"Mark a wedding as reviewed after a restore",
-		op.Details("Its reminders resume. The call may be repeated."+op.PlannersOnlyDoc))
-}
 
 func (svc *Service) listUnreviewed(ctx context.Context, in *op.PageInput) (*Unreviewed, error) {
 	out := Unreviewed{Items: []UnreviewedWedding{}}

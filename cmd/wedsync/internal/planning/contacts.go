@@ -9,9 +9,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/service/directory"
 )
 
 // ContactsCmd is "wedsync contacts".
@@ -55,25 +55,12 @@ type contactArg struct {
 	Contact string `arg:"" help:"The contact's ID, a supplier's ID, or an owner such as coupleId=c1."`
 }
 
-// parseOwner reads an owner such as coupleId=c1. A single word is a supplier's ID. The node validates the result.
-func parseOwner(text string) map[string]string {
-	if !strings.Contains(text, "=") {
-		return map[string]string{facts.SupplierVar: text}
-	}
-	owner := map[string]string{}
-	for pair := range strings.SplitSeq(text, ",") {
-		name, value, _ := strings.Cut(pair, "=")
-		owner[name] = value
-	}
-	return owner
-}
-
 // find returns the contact's ID.
 func (c contactArg) find(ctx context.Context, node *cli.Client) (string, error) {
 	if strings.HasPrefix(c.Contact, "con_") {
 		return c.Contact, nil
 	}
-	owner := parseOwner(c.Contact)
+	owner := directory.ParseOwner(c.Contact)
 	contact, err := contactOf(ctx, node.API, owner)
 	if err == nil && contact.ID == "" {
 		return "", fmt.Errorf("%s has no contact; find one with \"wedsync contacts list\"", cli.Plain(event.TenantOf(owner)))
@@ -173,7 +160,7 @@ func (c contactsAddCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer
 		QuietHours: cli.OrZero(f.QuietHours), Prefers: cli.OrZero(f.Prefers), Addresses: f.Addresses,
 	}
 	if c.Owner != "" {
-		contact.Owner = parseOwner(c.Owner)
+		contact.Owner = directory.ParseOwner(c.Owner)
 	} else if contact.Name == "" {
 		return cli.Usage(errors.New("pass an owner or --name"))
 	}

@@ -26,7 +26,7 @@ func (h *Handler) routeEntries(s *site.Router) {
 	s.Act(site.WeddingsPath+"/new/{id}", site.ForPlanners(h.addWedding))
 	s.Part(site.WeddingPath+"{id}/choose/{purpose}", site.About(pathWedding, h.chooseWedding))
 	s.Act(site.WeddingPath+"{id}/merge", func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(site.WeddingURL(v.PathValue("id"))), v.Weddings.Merge(v.Context(), weddings.MergeInput{ID: v.PathValue("id"), Body: weddings.MergeInputBody{Duplicate: v.PostFormValue("other")}})
+		return site.GoTo(site.WeddingURL(v.PathValue("id"))), v.Weddings.Merge(v.Context(), op.ForWedding(v.PathValue("id"), weddings.MergeInputBody{Duplicate: v.PostFormValue("other")}))
 	})
 	s.Part(site.WeddingPath+"{id}/postpone", site.About(pathWedding, func(_ *site.Visit, x *weddingView) (templ.Component, error) { return postponeDialog(x), nil }))
 	s.Part(site.WeddingPath+"{id}/delete", site.About(pathWedding, func(v *site.Visit, x *weddingView) (templ.Component, error) {

@@ -5,22 +5,17 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-type MergeInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Body MergeInputBody
-}
-
-// MergeInputBody is the body of a [MergeInput].
+// MergeInputBody names the wedding to merge into another.
 type MergeInputBody struct {
 	Duplicate string `json:"duplicate" minLength:"1" maxLength:"128" doc:"The id of the wedding that was entered twice."`
 }
 
+// DeleteInput names the wedding to delete.
 type DeleteInput struct {
 	ID         string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	UnlessTwin bool   `query:"unlessTwin" doc:"Changes nothing and responds with 409 if the wedding has a twin."`
@@ -36,20 +31,6 @@ type Twin struct {
 }
 
 const decidesWeddings = "only the product decides which weddings exist"
-
-func (svc *Service) declareDuplicates(r op.Router) {
-	svc.Twins = op.Add(r, "get-twins", "GET /api/weddings/{id}/twins", svc.listTwins, op.Needs(access.WeddingsRead),
-		"List the weddings that may be the same one",
-		op.Details("A twin has the same agency, the same or similar names, and nearly the same date. The most likely one comes first."+op.PlannersOnlyDoc))
-	svc.Merge = op.AddAction(r, "merge-wedding", "POST /api/weddings/{id}/merge", svc.mergeWedding, op.Needs(access.WeddingsWrite),
-		"Merge a duplicate into a wedding",
-		op.Details("The wedding keeps its values. It gets the duplicate's id as an alias, its participants with their items and answers, and the facts that it lacks. "+
-			"Anyone whom the duplicate has told something else is brought up to date."+op.PlannersOnlyDoc))
-	svc.Delete = op.AddAction(r, "delete-wedding", "DELETE /api/weddings/{id}", svc.deleteWedding, op.Needs(access.WeddingsWrite),
-		"Delete a wedding that was entered by mistake",
-		op.Details("Its participants are removed first, and told as usual. Those who also work on a twin with the same names are sent its details instead. "+
-			"Its events stay in the log, and a new event creates it again. Use erase for personal data."+op.PlannersOnlyDoc))
-}
 
 func (svc *Service) listTwins(ctx context.Context, in *op.Wedding) (*op.Page[Twin], error) {
 	w, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, decidesWeddings)
@@ -73,7 +54,7 @@ func (svc *Service) requireNoTwin(ctx context.Context, w *wedding.Wedding) error
 	return problem.New(problem.WeddingHasTwin, "wedding %q may be the same as %q; merge them to keep the suppliers and answers of both", w.ID, twins[0].ID)
 }
 
-func (svc *Service) mergeWedding(ctx context.Context, in *MergeInput) (err error) {
+func (svc *Service) mergeWedding(ctx context.Context, in *op.WeddingWith[MergeInputBody]) (err error) {
 	defer func() { svc.cfg.Audit.Record(ctx, nil, "wedding.merge", in.ID, "weddingId="+in.Body.Duplicate, err) }()
 	w, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, decidesWeddings)
 	if err != nil {
@@ -106,7 +87,7 @@ func (svc *Service) duplicateOf(ctx context.Context, w *wedding.Wedding, id *str
 }
 
 func (svc *Service) deleteWedding(ctx context.Context, in *DeleteInput) (err error) {
-	defer func() { svc.cfg.Audit.Record(ctx, nil, "wedding.delete", in.ID, "", err) }()
+	defer svc.cfg.Audit.Finish(ctx, "wedding.delete", in.ID, "", &err)
 	w, err := visible.ManagedWedding(ctx, svc.cfg.Weddings, in.ID, decidesWeddings)
 	if err != nil {
 		return err
@@ -120,4 +101,26 @@ func (svc *Service) deleteWedding(ctx context.Context, in *DeleteInput) (err err
 		}
 	}
 	return svc.cfg.Weddings.Delete(ctx, w, op.PreconditionOf(ctx).Revision)
+}
+
+// AssignInputBody names a wedding's new agency.
+type AssignInputBody struct {
+	Agency string `json:"agency" doc:"The agency's id, or an empty string for none."`
+}
+
+func (svc *Service) assignWedding(ctx context.Context, in *op.WeddingWith[AssignInputBody]) (_ *wedding.View, err error) {
+	defer svc.cfg.Audit.Finish(ctx, "wedding.assign", in.ID, op.Truncate(in.Body.Agency, 80), &err)
+	if err = op.RequireAllOwners(ctx, "only the product gives a wedding to an agency"); err == nil && in.Body.Agency != "" {
+		_, err = svc.cfg.Settings.Agency(in.Body.Agency)
+	}
+	if err == nil {
+		_, err = visible.WeddingOrNew(ctx, svc.cfg.Weddings, in.ID)
+	}
+	if err == nil {
+		err = svc.cfg.Weddings.Assign(ctx, in.ID, in.Body.Agency)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return svc.getWedding(ctx, &op.Wedding{ID: in.ID})
 }

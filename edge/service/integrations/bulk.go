@@ -1,23 +1,76 @@
 package integrations
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/pipeline/profiles"
+	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/internal/period"
 	"github.com/wedsync/wedsync/edge/internal/visible"
-	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
+
+type backfillInput struct {
+	ID   string `path:"id" doc:"The integration."`
+	Body struct {
+		Since  string `json:"since" doc:"Includes events accepted at or after this time: an RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d."`
+		Until  string `json:"until,omitempty" doc:"Includes events accepted before this time, in the same format as since. A date includes that day. Default: now."`
+		Run    string `json:"run,omitempty" maxLength:"64" doc:"Identifies the backfill: 1 to 64 characters from A-Za-z0-9_-. Reusing a value produces the same deliveries. Default: a new id."`
+		After  uint64 `json:"after,omitempty" doc:"Continues a backfill: the value of next from the previous response."`
+		DryRun bool   `json:"dryRun,omitempty" doc:"Counts the deliveries without sending them."`
+	}
+}
+
+type backfilled struct {
+	Run   string    `json:"run"`
+	Since time.Time `json:"since"`
+	Until time.Time `json:"until"`
+	resend.BackfillPart
+}
+
+func (svc *Service) backfill(ctx context.Context, in *backfillInput) (_ *backfilled, err error) {
+	out := backfilled{Run: in.Body.Run}
+	if !in.Body.DryRun {
+		done := svc.onIntegration(ctx, "integration.backfill", in.ID)
+		defer func() { done(fmt.Sprintf("%.64s: %d deliveries", out.Run, out.Sent), &err) }()
+	}
+	if _, err := visible.Changeable(ctx, svc.cfg.Registry, in.ID); err != nil {
+		return nil, err
+	}
+	out.Run = cmp.Or(out.Run, "run_"+strings.ReplaceAll(uuid.NewString(), "-", ""))
+	if event.CheckID(out.Run) != nil {
+		return nil, problem.New(problem.FieldInvalid, "run: %v", event.CheckID(out.Run))
+	}
+	if out.Since, out.Until, err = period.Parse(in.Body.Since, in.Body.Until, svc.cfg.Now()); err != nil {
+		return nil, err
+	}
+	if now := svc.cfg.Now().UTC(); out.Until.IsZero() {
+		out.Until = now
+	}
+	if out.Since.IsZero() || !out.Since.Before(out.Until) {
+		return nil, problem.New(problem.FieldInvalid, "since %.40q must be earlier than until; use a duration such as 24h, or an earlier time", in.Body.Since)
+	}
+	out.BackfillPart, err = svc.cfg.Engine.Backfill(ctx, in.ID, resend.Backfill{
+		Run: out.Run, Since: out.Since, Until: out.Until, After: in.Body.After, DryRun: in.Body.DryRun,
+	})
+	if errors.Is(err, submit.ErrPassedOver) {
+		return nil, problem.New(problem.IntegrationDisabled, "enable the integration first").Because(err)
+	}
+	return &out, err
+}
 
 type syncProfilesInput struct {
 	ID   string `path:"id" doc:"The integration."`
@@ -30,17 +83,6 @@ type syncProfilesInput struct {
 type profileSyncInput struct {
 	ID     string `path:"id" doc:"The integration."`
 	SyncID string `path:"syncId" doc:"The sync id."`
-}
-
-func (svc *Service) declareProfiles(r op.Router) {
-	op.Add(r, "sync-client-profiles", "POST /api/integrations/{id}/client-profiles/sync", svc.syncProfiles, op.Needs(access.ProfilesSync),
-		"Sync client profiles to the vendor", op.Responds(http.StatusAccepted),
-		op.Details("Returns each client's status once the sync is durably stored. Get the sync to follow its progress. Each profile is a separate delivery: "+
-			"it is ordered per client, signed, retried, and dead-lettered if the vendor rejects it. A profile that the vendor already has is reported as unchanged "+
-			"and is not sent. An invalid profile fails individually and names the field; the request fails only if all profiles are invalid. See /api/vendors for the vendors that support profiles."))
-	op.Add(r, "get-client-profile-sync", "GET /api/integrations/{id}/client-profiles/sync/{syncId}", svc.profileSync, op.Needs(access.ProfilesSync),
-		"Get the status of a client profile sync",
-		op.Details("A sync is kept for a week after its last change."))
 }
 
 func (svc *Service) syncProfiles(ctx context.Context, in *syncProfilesInput) (_ *event.ProfileSync, err error) {
@@ -100,7 +142,7 @@ func noSync(id string) error {
 	return problem.New(problem.SyncUnknown, "this integration has no sync %.80q; syncs are kept for a week", id)
 }
 
-// profilesProblem converts sync errors to problems. It leaves other errors for problemOf.
+// profilesProblem converts sync errors to problems. It leaves other errors for [op.ProblemOf].
 func profilesProblem(err error, syncID string) error {
 	switch {
 	case errors.Is(err, profiles.ErrNoProfiles):
