@@ -66,15 +66,12 @@ func (c *nodes) join(name string, options ...func(*actors.Config)) *node {
 // connect returns the Peers of a node that has opened the log.
 func (c *nodes) connect(n *node) *peers.Peers {
 	c.t.Helper()
-	p, err := peers.New(peers.Config{Node: n.name, Errors: actors.PeerErrors, Resolve: func(name string) (string, bool) {
+	p := peers.New(peers.Config{Node: n.name, Errors: actors.PeerErrors, Resolve: func(name string) (string, bool) {
 		found, _ := c.addrs.Load(name)
 		addr, ok := found.(string)
 		return addr, ok
 	}})
-	if err == nil {
-		err = p.UseLog(n.journal.Bus)
-	}
-	if err != nil {
+	if err := p.UseLog(n.journal.Bus); err != nil {
 		c.t.Fatal(err)
 	}
 	c.addrs.Store(n.name, p.Addr())

@@ -50,7 +50,7 @@ func TestBatchWaitsLongestOnlyWhileLoadLasts(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			log := growingLog{begun: time.Now(), perSecond: c.perSecond, lasts: c.lasts}
-			r := &Recorder{source: log, cfg: RecorderConfig{}.WithDefaults(), pace: batchPace{batches: c.batches}, recordsPerSeq: 1}
+			r := &Recorder{source: log, cfg: RecorderConfig{BatchWait: time.Second}, pace: batchPace{batches: c.batches}, recordsPerSeq: 1}
 			r.linger(t.Context(), r.pace.next(r.cfg.BatchWait), 0)
 			if got := time.Since(log.begun); got != c.want {
 				t.Errorf("%s: the batch has waited %v, want %v", name, got, c.want)

@@ -163,10 +163,7 @@ func maybeRecord() {
 		if err != nil {
 			return err
 		}
-		r, err := analytics.NewRecorder(store, log, killConfig())
-		if err != nil {
-			return err
-		}
+		r := analytics.NewRecorder(store, log, killConfig())
 		ctx, cancel := context.WithCancel(context.Background())
 		go func() {
 			defer cancel()

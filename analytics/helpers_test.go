@@ -345,10 +345,7 @@ type running struct {
 
 func run(t testing.TB, store *analytics.Store, source analytics.Source, cfg analytics.RecorderConfig) running {
 	t.Helper()
-	r, err := analytics.NewRecorder(store, source, cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := analytics.NewRecorder(store, source, cfg)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()

@@ -1,10 +1,10 @@
 package analytics
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // metrics holds the recorder's Prometheus metrics.
@@ -16,14 +16,15 @@ type metrics struct {
 }
 
 // newMetrics creates the metrics, and registers them unless registerer is nil.
-func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
+func newMetrics(registerer prometheus.Registerer) *metrics {
+	factory := promauto.With(registerer)
 	counter := func(name, help string) prometheus.Counter {
-		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "wedsync", Subsystem: "recorder", Name: name, Help: help})
+		return factory.NewCounter(prometheus.CounterOpts{Namespace: "wedsync", Subsystem: "recorder", Name: name, Help: help})
 	}
 	gauge := func(name, help string) prometheus.Gauge {
-		return prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "wedsync", Subsystem: "recorder", Name: name, Help: help})
+		return factory.NewGauge(prometheus.GaugeOpts{Namespace: "wedsync", Subsystem: "recorder", Name: name, Help: help})
 	}
-	m := &metrics{
+	return &metrics{
 		records:    counter("records_total", "Records committed to ClickHouse."),
 		errors:     counter("errors_total", "Recording errors. The recorder retries after each one."),
 		unreadable: counter("unreadable_total", "Records that could not be decoded."),
@@ -32,24 +33,15 @@ func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 		duplicates: counter("duplicate_results_total", "Delivery results that were not stored because ClickHouse already had them."),
 		lag:        gauge("lag_records", "Records in the log that are not in ClickHouse yet."),
 		connected:  gauge("connected", "1 while the recorder is connected to ClickHouse, otherwise 0."),
-		batchRecords: prometheus.NewHistogram(prometheus.HistogramOpts{
+		batchRecords: factory.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "wedsync", Subsystem: "recorder", Name: "batch_records", Help: "Records in a batch.",
 			Buckets: prometheus.ExponentialBuckets(1, 4, 9), // 1 to 65,536
 		}),
-		insertSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		insertSeconds: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Namespace: "wedsync", Subsystem: "recorder", Name: "insert_seconds", Help: "Duration of an insert, by table.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2.5, 11), // 1 ms to 9.5 s
 		}, []string{"table"}),
 	}
-	registerer = cmp.Or[prometheus.Registerer](registerer, prometheus.NewRegistry())
-	for _, c := range []prometheus.Collector{
-		m.records, m.errors, m.unreadable, m.repaired, m.lost, m.duplicates, m.lag, m.connected, m.batchRecords, m.insertSeconds,
-	} {
-		if err := registerer.Register(c); err != nil {
-			return nil, err
-		}
-	}
-	return m, nil
 }
 
 // RecorderStatus describes the state of a recorder.

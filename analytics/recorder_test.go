@@ -64,9 +64,6 @@ func TestRecords(t *testing.T) {
 	if n, err := testutil.GatherAndCount(registry, "wedsync_recorder_insert_seconds", "wedsync_recorder_batch_records"); err != nil || n != 10 {
 		t.Errorf("%d histograms, %v; want one for each of six tables, the rollups, the index, pending_changes and the batch size", n, err)
 	}
-	if _, err := analytics.NewRecorder(store, log, cfg); err == nil {
-		t.Error("metrics can be registered twice")
-	}
 }
 
 func metric(name string, value float64) string {
@@ -348,23 +345,6 @@ func TestStopAndResume(t *testing.T) {
 	r := run(t, openStore(t, dsn), log, quick())
 	r.reaches(t, 300, time.Minute)
 	exactly(t, connect(t, dsn), wanted(records))
-}
-
-func TestRecorderConfig(t *testing.T) {
-	t.Parallel()
-	store := openStore(t, unavailableDSN(t))
-	for want, cfg := range map[string]analytics.RecorderConfig{
-		"BatchRecords is -1":    {BatchRecords: -1},
-		"BatchRecords is 50001": {BatchRecords: 50_001},
-		"BatchWait is -1ns":     {BatchWait: -1},
-		"BatchWait is 1m0s":     {BatchWait: time.Minute},
-		"PurgeAfter is 1m0s":    {PurgeAfter: time.Minute},
-		"Timeout is 1ms":        {Timeout: time.Millisecond},
-	} {
-		if _, err := analytics.NewRecorder(store, newLog(), cfg); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("error %v, want %q", err, want)
-		}
-	}
 }
 
 func FuzzDecode(f *testing.F) {

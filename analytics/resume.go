@@ -9,7 +9,7 @@ import (
 
 // resume migrates the schema, finds the log's last batch and completes it.
 func (r *Recorder) resume(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*r.cfg.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, 5*statementTimeout)
 	defer cancel()
 	if err := r.server.Migrate(ctx); err != nil {
 		return err

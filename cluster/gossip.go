@@ -72,9 +72,6 @@ type Gossip struct {
 // Close to end the membership.
 func StartGossip(ctx context.Context, cfg GossipConfig) (*Gossip, error) {
 	cfg = cfg.WithDefaults()
-	if err := cfg.Validate(); err != nil {
-		return nil, err
-	}
 	g := &Gossip{
 		cfg: cfg, log: cfg.Logger, roster: newRoster(cfg.Name, cfg.Logger), over: make(chan struct{}),
 		self: meta{Roles: cfg.Roles, Started: uint64(time.Now().UnixMilli()), Version: cfg.Version, Level: cfg.Level, Empty: cfg.Empty}, // #nosec G115 -- after 1970

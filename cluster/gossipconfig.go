@@ -2,11 +2,6 @@ package cluster
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"net"
-	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -47,44 +42,4 @@ func (c GossipConfig) WithDefaults() GossipConfig {
 	c.SyncInterval = cmp.Or(c.SyncInterval, 5*time.Second)
 	c.NameWait = cmp.Or(c.NameWait, 10*time.Second)
 	return c
-}
-
-var nodeName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
-
-// Validate returns an error that lists every invalid field.
-func (c GossipConfig) Validate() error {
-	var errs []error
-	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("gossip: "+format, args...)) }
-	if !nodeName.MatchString(c.Name) {
-		bad("Name is %q; use 1 to 64 of A-Z a-z 0-9 _ and -", c.Name)
-	}
-	address := func(field, addr string) {
-		if _, port, err := net.SplitHostPort(addr); err != nil {
-			bad("%s %q: use host:port", field, addr)
-		} else if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-			bad("%s %q: %q is not a port; use a number up to 65535", field, addr, port)
-		}
-	}
-	address("Bind is", c.Bind)
-	if c.Advertise != "" {
-		address("Advertise is", c.Advertise)
-	}
-	for _, seed := range c.Join {
-		address("Join contains", seed)
-	}
-	if c.Roles == 0 || !(Core | Worker | Edge).Has(c.Roles) {
-		bad("Roles is %d; use one or more of Core, Worker and Edge", c.Roles)
-	}
-	if c.Keyring == nil {
-		bad("Keyring is required, because the nodes of a cluster share a key")
-	}
-	positive := func(field string, d time.Duration) {
-		if d <= 0 {
-			bad("%s is %v; it must be positive", field, d)
-		}
-	}
-	positive("ProbeInterval", c.ProbeInterval)
-	positive("SyncInterval", c.SyncInterval)
-	positive("NameWait", c.NameWait)
-	return errors.Join(errs...)
 }

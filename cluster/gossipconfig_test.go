@@ -5,49 +5,11 @@ import (
 	"io"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster"
 )
-
-func TestGossipConfig(t *testing.T) {
-	t.Parallel()
-	good := cluster.GossipConfig{
-		Name: "n1", Bind: ":7946", Advertise: "node1.example.com:7946", Join: []string{"node2:7946", "[::1]:7946"},
-		Roles: cluster.Core, Keyring: ring(t, cluster.GenerateKey()),
-	}.WithDefaults()
-	if err := good.Validate(); err != nil {
-		t.Fatal(err)
-	}
-	for says, change := range map[string]func(*cluster.GossipConfig){
-		`Name is "n 1"`:           func(c *cluster.GossipConfig) { c.Name = "n 1" },
-		`Name is ""`:              func(c *cluster.GossipConfig) { c.Name = "" },
-		`Name is "` + long:        func(c *cluster.GossipConfig) { c.Name = long },
-		`Bind is ""`:              func(c *cluster.GossipConfig) { c.Bind = "" },
-		`"x" is not a port`:       func(c *cluster.GossipConfig) { c.Bind = "h:x" },
-		`Advertise is "h"`:        func(c *cluster.GossipConfig) { c.Advertise = "h" },
-		`Join contains "b:70000"`: func(c *cluster.GossipConfig) { c.Join = []string{"a:1", "b:70000"} },
-		"Roles is 0":              func(c *cluster.GossipConfig) { c.Roles = 0 },
-		"Roles is 8":              func(c *cluster.GossipConfig) { c.Roles = 8 },
-		"Keyring is required":     func(c *cluster.GossipConfig) { c.Keyring = nil },
-		"NameWait is -1s":         func(c *cluster.GossipConfig) { c.NameWait = -time.Second },
-		"SyncInterval is -1s":     func(c *cluster.GossipConfig) { c.SyncInterval = -time.Second },
-		"ProbeInterval is -1s":    func(c *cluster.GossipConfig) { c.ProbeInterval = -time.Second },
-	} {
-		bad := good
-		change(&bad)
-		if err := bad.Validate(); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("got %v, want one error that says %s", err, says)
-		}
-		if _, err := cluster.StartGossip(t.Context(), bad); err == nil {
-			t.Errorf("a node was started although %s", says)
-		}
-	}
-}
-
-var long = strings.Repeat("n", 65)
 
 func TestGossipErrorNamesTheBadAddress(t *testing.T) {
 	t.Parallel()

@@ -86,16 +86,33 @@ func (w *world) Publish(_ context.Context, n alerts.Notice) error {
 	return w.refused
 }
 
+func adminURL() string { return "https://sync.example.com/admin" }
+
+// allArrived is the outcome of an outage during which nothing was lost.
+type allArrived struct{}
+
+func (allArrived) Mark(context.Context) (uint64, error) { return 0, nil }
+
+func (allArrived) Shortfall(context.Context, string, []string, uint64) (alerts.Shortfall, error) {
+	return alerts.Shortfall{}, nil
+}
+
+// newEvaluator returns an evaluator that sees no delays and, unless cfg has them, no incidents.
+func newEvaluator(cfg alerts.Config) *alerts.Evaluator {
+	if cfg.Incidents == nil {
+		cfg.Incidents = func(context.Context, []alerts.Burning) []alerts.Incident { return nil }
+	}
+	cfg.Delays = func() []alerts.Delay { return nil }
+	cfg.Outcomes, cfg.AdminURL = allArrived{}, adminURL
+	return alerts.New(cfg)
+}
+
 func (w *world) evaluator() *alerts.Evaluator {
 	w.t.Helper()
 	w.metrics = prometheus.NewRegistry()
-	e, err := alerts.New(alerts.Config{
+	return newEvaluator(alerts.Config{
 		Source: w, Ledger: w, Publisher: w, Now: func() time.Time { return w.now }, Metrics: w.metrics, Logger: zerolog.Nop(),
 	})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	return e
 }
 
 // deliver records finished deliveries for a vendor: successful, dead-lettered and late ones.
@@ -366,10 +383,7 @@ func TestAlertIsSentOnceDespiteInterruptions(t *testing.T) {
 			w := newWorld(t)
 			w.deliver("slack", 90, 10, 0)
 			c := &crash{w, at}
-			first, err := alerts.New(alerts.Config{Source: w, Ledger: c, Publisher: c, Now: func() time.Time { return w.now }, Logger: zerolog.Nop()})
-			if err != nil {
-				t.Fatal(err)
-			}
+			first := newEvaluator(alerts.Config{Source: w, Ledger: c, Publisher: c, Now: func() time.Time { return w.now }, Logger: zerolog.Nop()})
 			failed := 0
 			look := func(e *alerts.Evaluator) {
 				if err := e.Evaluate(t.Context()); err != nil {
@@ -405,10 +419,7 @@ func TestTwoEvaluators(t *testing.T) {
 	w := newWorld(t)
 	w.deliver("slack", 90, 10, 0)
 	other := &overtaken{world: w}
-	e, err := alerts.New(alerts.Config{Source: w, Ledger: other, Publisher: w, Now: func() time.Time { return w.now }, Logger: zerolog.Nop()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := newEvaluator(alerts.Config{Source: w, Ledger: other, Publisher: w, Now: func() time.Time { return w.now }, Logger: zerolog.Nop()})
 	if err := e.Evaluate(t.Context()); !errors.Is(err, journal.ErrConflict) {
 		t.Errorf("overtaken: %v", err)
 	}
@@ -449,14 +460,6 @@ func TestEvaluationErrors(t *testing.T) {
 			t.Errorf("%s: %v", bad, err)
 		}
 	}
-	for _, c := range []alerts.Config{{}, {Source: w, Ledger: w, Publisher: w, Every: -1}, {Source: w, Ledger: w, Publisher: w, ResolveAfter: -1}} {
-		if _, err := alerts.New(c); err == nil {
-			t.Errorf("%+v is taken", c)
-		}
-	}
-	if _, err := alerts.New(alerts.Config{Source: w, Ledger: w, Publisher: w, Metrics: w.metrics}); err == nil {
-		t.Error("two evaluators are told of by one registry")
-	}
 }
 
 // Run evaluates immediately, retries after a failure, and stops when its context is done.
@@ -465,10 +468,7 @@ func TestRun(t *testing.T) {
 	w := newWorld(t)
 	w.deliver("slack", 90, 10, 0)
 	looks := &counted{world: w, third: make(chan struct{})}
-	e, err := alerts.New(alerts.Config{Source: looks, Ledger: w, Publisher: w, Every: time.Millisecond, Now: func() time.Time { return w.now }, Logger: zerolog.Nop()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := newEvaluator(alerts.Config{Source: looks, Ledger: w, Publisher: w, Every: time.Millisecond, Now: func() time.Time { return w.now }, Logger: zerolog.Nop()})
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error)
 	go func() { ended <- e.Run(ctx) }()
@@ -500,10 +500,7 @@ func FuzzState(f *testing.F) {
 	f.Add([]byte(`{"v":1,"alerts":{"slack/success":{"vendor":"slack","objective":"success","severity":"page","since":"2027-06-12T14:00:00Z"}}}`))
 	f.Add([]byte(`{"v":1,"alerts":{"a":null}}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		e, err := alerts.New(alerts.Config{Source: none{}, Ledger: &value{data: data}, Publisher: none{}, Logger: zerolog.Nop()})
-		if err != nil {
-			t.Fatal(err)
-		}
+		e := newEvaluator(alerts.Config{Source: none{}, Ledger: &value{data: data}, Publisher: none{}, Logger: zerolog.Nop()})
 		_ = e.Evaluate(t.Context()) // it may fail, but must not panic
 	})
 }

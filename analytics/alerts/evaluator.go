@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -35,28 +34,28 @@ type Publisher interface {
 	Publish(ctx context.Context, n Notice) error
 }
 
-// Config configures [New]. Source, Ledger and Publisher are required.
+// Config configures [New]. Fields without a default are required, except Metrics and Logger.
 type Config struct {
 	Source    Source
 	Ledger    Ledger
 	Publisher Publisher
 	// Incidents returns the active incidents, given the burning budgets. A vendor's alert includes the text
-	// of its incident, and a vendor that is down or rejects requests alerts whatever its burn rate. Optional.
+	// of its incident, and a vendor that is down or rejects requests alerts whatever its burn rate.
 	Incidents func(ctx context.Context, burning []Burning) []Incident
-	// Delays returns the work that wedsync's own limits make late, for which no vendor gets a latency alert. Optional.
+	// Delays returns the work that wedsync's own limits make late, for which no vendor gets a latency alert.
 	Delays func() []Delay
-	// Outcomes checks whether everything arrived after an outage. By default, it is assumed to have.
+	// Outcomes checks whether everything arrived after an outage.
 	Outcomes Outcomes
-	// AdminURL returns the address of the admin page, for links. Optional.
+	// AdminURL returns the address of the admin page, for links.
 	AdminURL func() string
 
 	Every        time.Duration // interval between evaluations; default 15 s
 	ResolveAfter time.Duration // time without burning before an alert is resolved; default 2 min
 	MinFailures  uint64        // failures in the long window needed for an alert; default 5
 
-	Clock   *clock.Clock          // nil is the real time
-	Now     func() time.Time      // default Clock.Now
-	Metrics prometheus.Registerer // optional
+	Clock   *clock.Clock     // nil is the real time
+	Now     func() time.Time // default Clock.Now
+	Metrics prometheus.Registerer
 	Logger  zerolog.Logger
 }
 
@@ -74,34 +73,15 @@ type Evaluator struct {
 	metrics metrics
 }
 
-// New returns an Evaluator. It fails if the configuration is invalid.
-func New(cfg Config) (*Evaluator, error) {
-	if cfg.Source == nil || cfg.Ledger == nil || cfg.Publisher == nil {
-		return nil, errors.New("alerts: Source, Ledger and Publisher are required")
-	}
+// New returns an Evaluator.
+func New(cfg Config) *Evaluator {
 	cfg.Every = cmp.Or(cfg.Every, DefaultEvery)
 	cfg.ResolveAfter = cmp.Or(cfg.ResolveAfter, DefaultResolveAfter)
 	cfg.MinFailures = cmp.Or(cfg.MinFailures, DefaultMinFailures)
 	if cfg.Now == nil {
 		cfg.Now = cfg.Clock.Now
 	}
-	if cfg.Incidents == nil {
-		cfg.Incidents = func(context.Context, []Burning) []Incident { return nil }
-	}
-	if cfg.Delays == nil {
-		cfg.Delays = func() []Delay { return nil }
-	}
-	if cfg.Outcomes == nil {
-		cfg.Outcomes = noOutcomes{}
-	}
-	if cfg.Every < 0 || cfg.ResolveAfter < 0 {
-		return nil, fmt.Errorf("alerts: Every (%v) and ResolveAfter (%v) must be positive", cfg.Every, cfg.ResolveAfter)
-	}
-	m, err := newMetrics(cfg.Metrics)
-	if err != nil {
-		return nil, fmt.Errorf("alerts: metrics: %w", err)
-	}
-	return &Evaluator{cfg: cfg, metrics: m}, nil
+	return &Evaluator{cfg: cfg, metrics: newMetrics(cfg.Metrics)}
 }
 
 // Change updates Every, ResolveAfter and MinFailures. The new values apply from the next evaluation.

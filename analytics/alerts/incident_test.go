@@ -114,16 +114,13 @@ func TestLateThenFailingIsOneAlert(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	left := []alerts.Subject{} // integrations that are late, regardless of the burn rate
-	e, err := alerts.New(alerts.Config{
+	e := newEvaluator(alerts.Config{
 		Source: w, Ledger: w, Publisher: w, Now: func() time.Time { return w.now },
 		Incidents: func(_ context.Context, burning []alerts.Burning) []alerts.Incident {
 			works := alerts.Subject{VendorName: "Slack", Health: event.Health{Integration: "a", Vendor: "slack", State: event.Healthy}}
 			return alerts.Incidents(alerts.Facts{Now: w.now, Integrations: append([]alerts.Subject{works}, left...), Burning: burning})
 		},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	now := func() string {
 		t.Helper()
 		data, _, err := w.Load(t.Context())

@@ -23,10 +23,5 @@ func pageOf(kind Kind) string {
 	return nodesPage
 }
 
-// details returns an alert's notes: a link to a page, or a command if the admin page has no known address.
-func details(adminURL func() string, page string) string {
-	if adminURL == nil {
-		return `Run "wedsync incidents" for the current status.`
-	}
-	return "Details: " + adminURL() + page
-}
+// details returns an alert's notes, which link to a page.
+func details(adminURL func() string, page string) string { return "Details: " + adminURL() + page }

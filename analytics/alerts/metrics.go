@@ -1,10 +1,8 @@
 package alerts
 
 import (
-	"cmp"
-	"errors"
-
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/wedsync/wedsync/analytics"
 )
@@ -19,17 +17,16 @@ const (
 	failed    = "failed"
 )
 
-func newMetrics(reg prometheus.Registerer) (metrics, error) {
+func newMetrics(reg prometheus.Registerer) metrics {
 	m := metrics{
-		alerts:      prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "wedsync_burn_alerts", Help: "Active burn rate alerts, by severity. Reported by the node that evaluates them."}, []string{"severity"}),
-		evaluations: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_burn_evaluations_total", Help: "Burn rate evaluations, by outcome."}, []string{"outcome"}),
+		alerts:      promauto.With(reg).NewGaugeVec(prometheus.GaugeOpts{Name: "wedsync_burn_alerts", Help: "Active burn rate alerts, by severity. Reported by the node that evaluates them."}, []string{"severity"}),
+		evaluations: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{Name: "wedsync_burn_evaluations_total", Help: "Burn rate evaluations, by outcome."}, []string{"outcome"}),
 	}
 	m.open(&state{})
 	for _, outcome := range []string{evaluated, failed} {
 		m.evaluations.WithLabelValues(outcome)
 	}
-	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
-	return m, errors.Join(reg.Register(m.alerts), reg.Register(m.evaluations))
+	return m
 }
 
 func (m *metrics) evaluated(err error) {

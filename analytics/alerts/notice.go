@@ -59,10 +59,7 @@ func started(a *alert, b analytics.Burn, i *Incident, adminURL func() string) bu
 func ended(a *alert, left *Incident, now time.Time, adminURL func() string) burnEnded {
 	e := burnEnded{
 		Vendor: a.Vendor, Severity: a.Severity, Objective: a.Objective, Goal: goal(a.Objective), Since: a.Since, Until: a.CalmSince,
-		Notes: fmt.Sprintf(`Run "wedsync dead --vendor=%s" to list failed deliveries that you can replay.`, a.Vendor),
-	}
-	if adminURL != nil {
-		e.Notes = details(adminURL, deliveriesPage(a.Vendor))
+		Notes: details(adminURL, deliveriesPage(a.Vendor)),
 	}
 	began := a.Since
 	if !a.Began.IsZero() && a.Began.Before(began) {

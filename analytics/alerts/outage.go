@@ -175,12 +175,3 @@ func (o *outage) allClear(short Shortfall, now time.Time) string {
 	}
 	return "The " + o.Name + " incident ended at " + timeOfDay(o.Back, now) + ": " + strings.Join(parts, ", ") + began
 }
-
-// noOutcomes is the default Outcomes, which knows of no failures.
-type noOutcomes struct{}
-
-func (noOutcomes) Mark(context.Context) (uint64, error) { return 0, nil }
-
-func (noOutcomes) Shortfall(context.Context, string, []string, uint64) (Shortfall, error) {
-	return Shortfall{}, nil
-}

@@ -42,17 +42,14 @@ func (f *fleet) run(minutes, notices int, want string) {
 	f.t.Helper()
 	for range minutes {
 		f.now = f.now.Add(time.Minute)
-		e, err := alerts.New(alerts.Config{
+		e := alerts.New(alerts.Config{
 			Source: f, Ledger: f, Publisher: f, Outcomes: f, Now: func() time.Time { return f.now },
 			Delays:   func() []alerts.Delay { return f.delays },
-			AdminURL: func() string { return "https://sync.example.com/admin" },
+			AdminURL: adminURL,
 			Incidents: func(_ context.Context, burning []alerts.Burning) []alerts.Incident {
 				return alerts.Incidents(alerts.Facts{Now: f.now, Integrations: f.subjects, Burning: burning, Delays: f.delays})
 			},
 		})
-		if err != nil {
-			f.t.Fatal(err)
-		}
 		f.evaluate(e)
 	}
 	if len(f.told) != notices || !strings.Contains(f.last(), want) {

@@ -26,7 +26,7 @@ type WatchConfig struct {
 	// First reports whether this node is the one, among the connected nodes, that sends direct alerts.
 	First  func() bool
 	Memory Memory
-	// AdminURL returns the address of the admin page, for links. Optional.
+	// AdminURL returns the address of the admin page, for links.
 	AdminURL func() string
 
 	Every        time.Duration // interval between checks; default 15 s
@@ -57,11 +57,8 @@ type Watch struct {
 	writing sync.Mutex   // serializes this node's updates to the Ledger
 }
 
-// NewWatch returns a Watch. It fails if a required field is missing.
-func NewWatch(cfg WatchConfig) (*Watch, error) {
-	if cfg.Find == nil || cfg.Ledger == nil || cfg.Publisher == nil || cfg.Direct == nil || cfg.First == nil || cfg.Memory == nil {
-		return nil, errors.New("alerts: Find, Ledger, Publisher, Direct, First and Memory are required")
-	}
+// NewWatch returns a Watch.
+func NewWatch(cfg WatchConfig) *Watch {
 	cfg.Every = cmp.Or(cfg.Every, DefaultEvery)
 	cfg.TellAfter = cmp.Or(cfg.TellAfter, DefaultTellAfter)
 	cfg.ResolveAfter = cmp.Or(cfg.ResolveAfter, DefaultResolveAfter)
@@ -72,7 +69,7 @@ func NewWatch(cfg WatchConfig) (*Watch, error) {
 	if err != nil { // at worst, an alert is sent twice
 		cfg.Logger.Warn().Err(err).Msg("cannot read the record of direct alerts; an alert may be sent twice")
 	}
-	return &Watch{cfg: cfg, told: told}, nil
+	return &Watch{cfg: cfg, told: told}
 }
 
 // Change updates Every, TellAfter and ResolveAfter. The new values apply from the next check.

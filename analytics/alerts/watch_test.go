@@ -38,12 +38,12 @@ func (o *operator) Remove() error           { o.memory = nil; return nil }
 // node returns a new Watch, as if a node had started.
 func (o *operator) node() *alerts.Watch {
 	o.t.Helper()
-	w, err := alerts.NewWatch(alerts.WatchConfig{
+	return alerts.NewWatch(alerts.WatchConfig{
 		Find: func(context.Context) ([]alerts.Incident, error) {
 			o.facts.Now = o.now
 			return alerts.Incidents(o.facts), o.unknown
 		},
-		Ledger: o, Publisher: o, First: func() bool { return o.first }, Memory: o,
+		Ledger: o, Publisher: o, First: func() bool { return o.first }, Memory: o, AdminURL: adminURL,
 		Direct: func(_ context.Context, n alerts.Notice, told map[string]bool) error {
 			if o.refused == nil && !told["slack"] {
 				told["slack"] = true
@@ -53,10 +53,6 @@ func (o *operator) node() *alerts.Watch {
 		},
 		Now: func() time.Time { return o.now }, Logger: zerolog.Nop(),
 	})
-	if err != nil {
-		o.t.Fatal(err)
-	}
-	return w
 }
 
 // after advances the clock, runs the node's checks, and verifies how many notices have been sent.

@@ -66,7 +66,7 @@ var configXML string
 var usersXML string
 
 // configure writes the engine's configuration for a password.
-func (f files) configure(memory int64, password string) error {
+func (f files) configure(password string) error {
 	var path strings.Builder
 	_ = xml.EscapeText(&path, []byte(f.path(usersFile))) // a Builder never fails
 	config := fmt.Sprintf(configXML, path.String(), memory, proxyHeader, passwords(password).proxy())
@@ -160,18 +160,15 @@ func (f files) readEndpoint() (endpoint, error) {
 // ErrNotRunning is wrapped by the error of Find if no engine is running in the directory.
 var ErrNotRunning = errors.New("no embedded ClickHouse is running in this directory")
 
-// Find returns the DSN of the engine that another process is running in dir. Commands use it to read a node's data.
+// Find returns the DSN of the engine that another process is running in dir.
 func Find(dir string) (string, error) {
 	e, err := findEndpoint(dir)
 	return e.DSN, err
 }
 
-// FindAnalyst is like Find, but returns the DSN of the read-only user.
+// FindAnalyst returns the DSN of the read-only user of the engine that another process is running in dir.
 func FindAnalyst(dir string) (string, error) {
 	e, err := findEndpoint(dir)
-	if err == nil && e.Analyst == "" {
-		err = fmt.Errorf("the engine in %s has no read-only user; restart its node with this release", dir)
-	}
 	return e.Analyst, err
 }
 

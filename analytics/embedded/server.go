@@ -1,6 +1,7 @@
 package embedded
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,10 +37,6 @@ type Server struct {
 //
 // The error wraps ErrNotAvailable or ErrLocked, or describes why the engine failed to start.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
-	cfg = cfg.WithDefaults()
-	if err := cfg.Validate(); err != nil {
-		return nil, err
-	}
 	e, err := newSearch(cfg).find(ctx)
 	if err != nil {
 		return nil, err
@@ -51,7 +48,7 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("embedded ClickHouse: %w", err)
 	}
-	lock, err := waitLock(ctx, f, cfg.LockWait)
+	lock, err := waitLock(ctx, f, cmp.Or(cfg.LockWait, 10*time.Second))
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +67,7 @@ func launch(ctx context.Context, e engine, f files, lock *os.File, cfg Config) (
 	if err != nil {
 		return nil, err
 	}
-	if err := f.configure(cfg.Memory, password); err != nil {
+	if err := f.configure(password); err != nil {
 		return nil, err
 	}
 	last, _ := f.readEndpoint() // a new directory has none

@@ -336,10 +336,6 @@ func TestStartFails(t *testing.T) {
 		cfg  embedded.Config
 		want string
 	}{
-		"no directory":      {t.Context(), embedded.Config{}, "Dir is empty"},
-		"bad port":          {t.Context(), embedded.Config{Dir: "x", Port: 70000}, "70000"},
-		"too little memory": {t.Context(), embedded.Config{Dir: "x", Memory: 1000}, "1000"},
-		"bad wait":          {t.Context(), embedded.Config{Dir: "x", LockWait: -1}, "LockWait"},
 		"broken library":    {t.Context(), embedded.Config{Dir: t.TempDir(), Library: broken}, broken},
 		"missing library":   {t.Context(), embedded.Config{Dir: t.TempDir(), Library: "/no/libchdb.so"}, "/no/libchdb.so"},
 		"a file, not a dir": {t.Context(), embedded.Config{Dir: file}, file},

@@ -37,10 +37,10 @@ type Config struct {
 	Alone   bool // no other node shares the log
 	Source  analytics.Source
 	Busy    func() bool // see analytics.RecorderConfig
-	// Weddings fills the views of weddings whenever the result of WeddingsRevision changes. It is optional, and needs Busy.
+	// Weddings fills the views of weddings whenever the result of WeddingsRevision changes.
 	Weddings         analytics.WeddingScan
 	WeddingsRevision func(context.Context) (uint64, error)
-	// Names returns the names of the integrations by ID, which are copied with the weddings. It is optional.
+	// Names returns the names of the integrations by ID, which are copied with the weddings.
 	Names func() map[string]string
 	// Lead calls run while this node owns the named lease, so that only one node runs it at a time.
 	Lead        func(ctx context.Context, name string, run func(ctx context.Context) error) error
@@ -49,7 +49,7 @@ type Config struct {
 	Metrics     prometheus.Registerer
 	Tracer      *tracing.Tracer
 	Logger      zerolog.Logger
-	Jobs        *job.Supervisor // optional; supervises the recorder and the copy of the weddings
+	Jobs        *job.Supervisor // supervises the recorder and the copy of the weddings
 }
 
 // Recording copies records from the log to ClickHouse. Its methods are safe for concurrent use.
@@ -64,9 +64,6 @@ type Recording struct {
 
 // New returns a Recording. Use AddTo to run it.
 func New(cfg Config) *Recording {
-	if cfg.Names == nil {
-		cfg.Names = func() map[string]string { return nil }
-	}
 	r := &Recording{cfg: cfg, copying: semaphore.NewWeighted(1)}
 	r.state.Store(r.firstState())
 	return r
@@ -141,12 +138,9 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 		return fmt.Errorf("clickhouse: %w", err)
 	}
 	defer func() { _ = store.Close() }()
-	rec, err := analytics.NewRecorder(store, r.cfg.Source, analytics.RecorderConfig{
+	rec := analytics.NewRecorder(store, r.cfg.Source, analytics.RecorderConfig{
 		Name: r.cfg.Node, Busy: r.cfg.Busy, Tracer: r.cfg.Tracer, Registerer: r.cfg.Metrics, Logger: r.cfg.Logger,
 	})
-	if err != nil {
-		return fmt.Errorf("recorder: %w", err)
-	}
 	books := &Books{store, rec, r}
 	r.books.Store(books)
 	if !r.cfg.Alone {
@@ -157,11 +151,9 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 	err = r.cfg.Lead(ctx, recorderLease, func(ctx context.Context) error {
 		r.leading.Store(true)
 		defer r.leading.Store(false)
-		if r.cfg.Weddings != nil {
-			var copier sync.WaitGroup
-			defer copier.Wait() // Run returns only when ctx is done
-			copier.Go(func() { r.cfg.Jobs.Loop(ctx, "analytics-weddings", books.followWeddings) })
-		}
+		var copier sync.WaitGroup
+		defer copier.Wait() // Run returns only when ctx is done
+		copier.Go(func() { r.cfg.Jobs.Loop(ctx, "analytics-weddings", books.followWeddings) })
 		return r.cfg.Jobs.Run(ctx, "analytics-recorder", rec.Run)
 	})
 	if err != nil && ctx.Err() == nil {

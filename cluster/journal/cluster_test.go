@@ -205,30 +205,6 @@ func TestStandaloneStoreCannotJoinACluster(t *testing.T) {
 		journal.ErrForeign, `"standalone"`, `"cluster"`)
 }
 
-func TestInvalidClusterConfig(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		cluster journal.Cluster
-		want    string
-	}{
-		"two cores":     {journal.Cluster{Routes: "a:1", Peers: []string{"a:1", "b:1"}, Clients: "a:2"}, "2 core nodes"},
-		"one core":      {journal.Cluster{Routes: "a:1", Peers: []string{"a:1"}, Clients: "a:2"}, "1 core nodes"},
-		"no port":       {journal.Cluster{Routes: "a:1", Peers: []string{"a:1", "b:1", "c:1"}, Clients: "a"}, `Cluster.Clients: "a"`},
-		"nobody to ask": {journal.Cluster{}, "Servers is empty"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			cfg := journal.Config{Cluster: &tc.cluster}
-			if tc.cluster.Routes != "" {
-				cfg.Dir = "x"
-			}
-			if err := cfg.WithDefaults().Validate(); err == nil || !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("%v, want an error that says %q", err, tc.want)
-			}
-		})
-	}
-}
-
 // A new cluster needs all three nodes. A single node waits until its context is done.
 func TestClusterWithoutQuorum(t *testing.T) {
 	t.Parallel()

@@ -3,7 +3,6 @@ package journal
 import (
 	"cmp"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -16,16 +15,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
-	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // defaultPatience is longer than a leader election, which was measured at 4.6 to 8.2 s.
 const defaultPatience = 15 * time.Second
-
-// minLeaseTTL leaves time for a late renewal.
-const minLeaseTTL = 100 * time.Millisecond
 
 // Config sets the location and size limits of the log. It needs one of Dir, URL, or a Cluster with Servers.
 type Config struct {
@@ -110,52 +105,15 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// Validate returns an error that lists every invalid field.
-func (c Config) Validate() error {
-	var errs []error
-	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("journal: "+format, args...)) }
+// validate checks what a program that opens a log itself must choose. A node has validated its own settings.
+func (c Config) validate() error {
 	if visits := c.Cluster != nil && c.Cluster.Routes == ""; (c.Dir == "") == (c.URL == "" && !visits) {
-		bad("set exactly one of Dir (%q), URL (%q) and Cluster.Servers", c.Dir, redact(c.URL))
-	}
-	if c.Cluster != nil {
-		c.Cluster.validate(bad)
-		if c.URL != "" {
-			bad("URL (%q) and Cluster cannot both be set", redact(c.URL))
-		}
-	}
-	if c.Replicas < 1 || c.Replicas > 5 {
-		bad("Replicas is %d; it must be between 1 and 5", c.Replicas)
+		return fmt.Errorf("journal: set exactly one of Dir (%q), URL (%q) and Cluster.Servers", c.Dir, redact(c.URL))
 	}
 	if c.Shards < 0 || c.Shards > layout.MaxShards {
-		bad("Shards is %d; it must be between 1 and %d", c.Shards, layout.MaxShards)
+		return fmt.Errorf("journal: Shards is %d; it must be between 1 and %d", c.Shards, layout.MaxShards)
 	}
-	if c.EventAge < layout.DedupWindow {
-		bad("EventAge is %v; it must be at least %v, the deduplication window for events", c.EventAge, layout.DedupWindow)
-	}
-	if c.Patience < 0 {
-		bad("Patience is %v; it cannot be negative", c.Patience)
-	}
-	if c.LeaseTTL < minLeaseTTL {
-		bad("LeaseTTL is %v; it must be at least %v", c.LeaseTTL, minLeaseTTL)
-	}
-	if err := event.CheckID(c.Node); err != nil {
-		bad("Node: %w", err)
-	}
-	size := func(name string, bytes int64) {
-		if bytes < 0 {
-			bad("%s is %d; it cannot be negative", name, bytes)
-		}
-	}
-	size("MaxStore", c.MaxStore)
-	size("EventBytes", c.EventBytes)
-	size("WorkBytes", c.WorkBytes)
-	size("RecordBytes", c.RecordBytes)
-	size("DeadBytes", c.DeadBytes)
-	size("SeenBytes", c.SeenBytes)
-	size("AnswerBytes", c.AnswerBytes)
-	size("WeddingBytes", c.WeddingBytes)
-	size("ConfigBytes", c.ConfigBytes)
-	return errors.Join(errs...)
+	return nil
 }
 
 // redact removes user names and passwords from a comma-separated list of URLs.
@@ -227,25 +185,6 @@ type Cluster struct {
 	// admitted, and a certificate's common name must be the node's name. If TLS is nil, anyone who can reach the
 	// ports is admitted.
 	TLS *tls.Config
-}
-
-func (c *Cluster) validate(bad func(format string, args ...any)) {
-	addresses := map[string][]string{"Cluster.Servers": c.Servers}
-	if c.Routes != "" {
-		addresses = map[string][]string{"Cluster.Peers": c.Peers, "Cluster.Routes": {c.Routes}, "Cluster.Clients": {c.Clients}}
-		if n := len(c.Peers); n != 3 && n != 5 {
-			bad("Cluster.Peers has %d core nodes; it must have 3 or 5", n)
-		}
-	} else if len(c.Servers) == 0 {
-		bad("Cluster.Servers is empty; an edge node needs the addresses of the core nodes")
-	}
-	for name, list := range addresses {
-		for _, addr := range list {
-			if _, _, err := natsserver.SplitAddr(addr); err != nil {
-				bad("%s: %q is not a valid host:port: %w", name, addr, err)
-			}
-		}
-	}
 }
 
 // External configures the use of the NATS servers at Config.URL. Set at most one of Credentials, User and Token. The

@@ -82,22 +82,14 @@ func (j *Journal) run(ctx context.Context) error {
 			return err
 		}
 	}
-	syncs, err := newSyncMetrics(j.cfg)
-	if err != nil {
-		return err
-	}
-	if err := j.backend.Run(ctx, syncs.observer); err != nil {
+	if err := j.backend.Run(ctx, newSyncMetrics(j.cfg).observer); err != nil {
 		return err
 	}
 	if !j.cfg.isEdge() { // an edge node removes events only when Append needs room
 		j.Retention.Start(j.life, j.cfg.Jobs)
 	}
-	if err := j.measureCoreNodes(); err != nil {
-		return err
-	}
-	if err := j.measureFills(); err != nil {
-		return err
-	}
+	j.measureCoreNodes()
+	j.measureFills()
 	if j.Alone() {
 		j.startup.waitFor("the IDs of recent events")
 		if err := j.follower.Start(ctx); err != nil {
@@ -111,7 +103,7 @@ func (j *Journal) run(ctx context.Context) error {
 func newJournal(cfg Config) (*Journal, error) {
 	fixedReplicas := cfg.Replicas
 	cfg = cfg.WithDefaults()
-	if err := cfg.Validate(); err != nil {
+	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
 	life, end := context.WithCancelCause(context.Background())
@@ -140,12 +132,8 @@ func (j *Journal) connect(ctx context.Context) (err error) {
 		return err
 	}
 	j.plan = j.conns.Plan
-	removed, err := newRemovedCounter(j.cfg.Metrics)
-	if err != nil {
-		return err
-	}
 	j.Bus = &bus.Bus{Conns: j.conns, Node: j.cfg.Node, Logger: j.log}
-	j.space = &space.Manager{Jet: j.jet, JS: j.conns.JS, Syncer: j.syncer, Removed: removed, Logger: j.log}
+	j.space = &space.Manager{Jet: j.jet, JS: j.conns.JS, Syncer: j.syncer, Removed: newRemovedCounter(j.cfg.Metrics), Logger: j.log}
 	j.Buckets = &buckets.Set{
 		Node: j.cfg.Node, Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Cursors: j.cursors,
 		Shards: j.catalog.Shards, CutOff: j.Health.CutOff, Logger: j.log,

@@ -26,15 +26,10 @@ func TestConfigIsChecked(t *testing.T) {
 		cfg  journal.Config
 		want string
 	}{
-		"neither":       {journal.Config{}, `Dir (""), URL ("")`},
-		"both":          {journal.Config{Dir: "d", URL: "nats://me:secret@h:4222"}, `Dir ("d"), URL ("nats://h:4222")`},
-		"shards":        {journal.Config{Dir: "d", Shards: 257}, "Shards is 257; it must be between 1 and 256"},
-		"below":         {journal.Config{Dir: "d", Shards: -1}, "Shards is -1"},
-		"age":           {journal.Config{Dir: "d", EventAge: time.Second}, "EventAge is 1s; it must be at least 10m0s"},
-		"store":         {journal.Config{Dir: "d", MaxStore: -1}, "MaxStore is -1"},
-		"events":        {journal.Config{Dir: "d", EventBytes: -2}, "EventBytes is -2"},
-		"work, records": {journal.Config{Dir: "d", WorkBytes: -3, RecordBytes: -4}, "WorkBytes is -3; it cannot be negative\njournal: RecordBytes is -4"},
-		"dead":          {journal.Config{Dir: "d", DeadBytes: -5}, "DeadBytes is -5"},
+		"neither": {journal.Config{}, `Dir (""), URL ("")`},
+		"both":    {journal.Config{Dir: "d", URL: "nats://me:secret@h:4222"}, `Dir ("d"), URL ("nats://h:4222")`},
+		"shards":  {journal.Config{Dir: "d", Shards: 257}, "Shards is 257; it must be between 1 and 256"},
+		"below":   {journal.Config{Dir: "d", Shards: -1}, "Shards is -1"},
 	} {
 		if _, err := journal.Open(t.Context(), tc.cfg); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want an error with %q", name, err, tc.want)

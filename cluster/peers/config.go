@@ -1,9 +1,6 @@
 package peers
 
 import (
-	"cmp"
-	"errors"
-
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 )
@@ -22,19 +19,4 @@ type Config struct {
 	MaxHandled, MaxAsked int
 	Metrics              prometheus.Registerer // nil disables metrics
 	Logger               zerolog.Logger
-}
-
-// WithDefaults returns the configuration with zero fields set to their defaults.
-func (c Config) WithDefaults() Config {
-	c.MaxHandled = cmp.Or(c.MaxHandled, 256)
-	c.MaxAsked = cmp.Or(c.MaxAsked, 256)
-	return c
-}
-
-// Validate returns an error if a required field is missing.
-func (c Config) Validate() error {
-	if c.Node == "" || c.Resolve == nil {
-		return errors.New("peers: Node and Resolve are required")
-	}
-	return nil
 }

@@ -1,13 +1,12 @@
 package peers
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // Values of the outcome label. "failed" means that the request was rejected or its handler returned an error.
@@ -25,21 +24,16 @@ type metrics struct {
 	seconds  *prometheus.HistogramVec
 }
 
-func newMetrics(reg prometheus.Registerer) (metrics, error) {
-	m := metrics{
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
+func newMetrics(reg prometheus.Registerer) metrics {
+	return metrics{
+		requests: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_peer_requests_total", Help: "Requests to other nodes, by kind and outcome.",
 		}, []string{"kind", "outcome"}),
-		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		seconds: promauto.With(reg).NewHistogramVec(prometheus.HistogramOpts{
 			Name: "wedsync_peer_request_seconds", Help: "Duration of requests to other nodes, including failed requests.",
 			Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5},
 		}, []string{"kind"}),
 	}
-	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
-	if err := errors.Join(reg.Register(m.requests), reg.Register(m.seconds)); err != nil {
-		return m, fmt.Errorf("peers: metrics: %w", err)
-	}
-	return m, nil
 }
 
 // initKind exports the series of a request kind with the value 0.

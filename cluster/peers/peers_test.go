@@ -71,7 +71,7 @@ type testNode struct {
 func (n *network) add(tb testing.TB, name string) testNode {
 	tb.Helper()
 	reg := prometheus.NewRegistry()
-	p, err := peers.New(peers.Config{
+	p := peers.New(peers.Config{
 		Node: name, Errors: map[string]error{"taken": errTaken}, MaxHandled: limit, MaxAsked: limit, Metrics: reg,
 		Resolve: func(node string) (string, bool) {
 			found, _ := n.addrs.Load(node)
@@ -79,9 +79,6 @@ func (n *network) add(tb testing.TB, name string) testNode {
 			return addr, ok
 		},
 	})
-	if err != nil {
-		tb.Fatal(err)
-	}
 	tb.Cleanup(func() { _ = p.Close(context.Background()) })
 	p.Handle("echo", func(_ context.Context, from string, body []byte) ([]byte, error) {
 		return []byte(from + ":" + string(body)), nil
@@ -332,15 +329,6 @@ func TestCloseFailsRequests(t *testing.T) {
 			t.Errorf("request to a closed node: %v, want ErrUnreachable", err)
 		}
 	})
-}
-
-func TestNewRequiresNodeAndResolve(t *testing.T) {
-	t.Parallel()
-	for _, cfg := range []peers.Config{{Node: "a"}, {Resolve: func(string) (string, bool) { return "", false }}} {
-		if _, err := peers.New(cfg); err == nil {
-			t.Errorf("New(%+v) succeeded", cfg)
-		}
-	}
 }
 
 func BenchmarkAsk(b *testing.B) {

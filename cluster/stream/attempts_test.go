@@ -32,10 +32,7 @@ type crowd struct {
 
 func startCrowd(t *testing.T, size int, latency time.Duration) *crowd {
 	t.Helper()
-	r, err := stream.NewRetrier(nil, 15*time.Second, func() bool { return false }, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := stream.NewRetrier(nil, 15*time.Second, func() bool { return false }, nil)
 	c := &crowd{Retrier: r}
 	c.latency.Store(int64(latency))
 	for range size {

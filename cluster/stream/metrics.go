@@ -1,11 +1,8 @@
 package stream
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // retryMetrics describes the writes that wait while the log is unavailable.
@@ -15,15 +12,15 @@ type retryMetrics struct {
 	waited  *prometheus.CounterVec
 }
 
-func newRetryMetrics(reg prometheus.Registerer) (retryMetrics, error) {
+func newRetryMetrics(reg prometheus.Registerer) retryMetrics {
 	m := retryMetrics{
-		waiting: prometheus.NewGauge(prometheus.GaugeOpts{
+		waiting: promauto.With(reg).NewGauge(prometheus.GaugeOpts{
 			Name: "wedsync_log_waiting", Help: "Writes that are waiting for the log to become available.",
 		}),
-		bytes: prometheus.NewGauge(prometheus.GaugeOpts{
+		bytes: promauto.With(reg).NewGauge(prometheus.GaugeOpts{
 			Name: "wedsync_log_waiting_bytes", Help: "Bytes of events that are waiting for the log to become available.",
 		}),
-		waited: prometheus.NewCounterVec(prometheus.CounterOpts{
+		waited: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_log_waited_total",
 			Help: `Writes that found the log unavailable, by outcome: "taken" (stored after a wait), "failed", or "refused" (too many were waiting).`,
 		}, []string{"outcome"}),
@@ -31,11 +28,7 @@ func newRetryMetrics(reg prometheus.Registerer) (retryMetrics, error) {
 	for _, outcome := range []string{"taken", "failed", "refused"} {
 		m.waited.WithLabelValues(outcome) // export the series with the value 0
 	}
-	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
-	if err := errors.Join(reg.Register(m.waiting), reg.Register(m.bytes), reg.Register(m.waited)); err != nil {
-		return m, fmt.Errorf("the log: metrics: %w", err)
-	}
-	return m, nil
+	return m
 }
 
 // observe counts the outcome of a write that had to wait.

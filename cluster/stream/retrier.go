@@ -64,12 +64,11 @@ type Retrier struct {
 
 // NewRetrier returns a Retrier that waits up to patience for an unavailable log. It does not wait if lost
 // reports that the log cannot recover. If reg is not nil, the metrics are registered with it.
-func NewRetrier(out *Publisher, patience time.Duration, lost func() bool, reg prometheus.Registerer) (*Retrier, error) {
-	metrics, err := newRetryMetrics(reg)
+func NewRetrier(out *Publisher, patience time.Duration, lost func() bool, reg prometheus.Registerer) *Retrier {
 	return &Retrier{
-		out: out, patience: patience, lost: lost, metrics: metrics, budget: retrybudget.New(),
+		out: out, patience: patience, lost: lost, metrics: newRetryMetrics(reg), budget: retrybudget.New(),
 		stopping: make(chan struct{}), tries: map[*context.CancelFunc]bool{},
-	}, err
+	}
 }
 
 // waiter is an event in the queue.

@@ -22,13 +22,10 @@ func TestOnlyARepeatedWriteWaitsForAnUncommittedOne(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, err := stream.NewRetrier(nil, within, func() bool { return false }, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			r := stream.NewRetrier(nil, within, func() bool { return false }, nil)
 			defer r.Close()
 			attempts := 0
-			err = r.Write(t.Context(), func(context.Context) error {
+			err := r.Write(t.Context(), func(context.Context) error {
 				attempts++
 				return responses[attempts-1]
 			})

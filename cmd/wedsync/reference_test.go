@@ -228,9 +228,7 @@ var metricDesc = regexp.MustCompile(`fqName: "(wedsync_\w+)", help: (".*?[^\\]")
 // describeMetrics returns the node's and the recorder's metrics by name, including those with no samples yet.
 func describeMetrics(t *testing.T, n *testnode.Node) map[string]metricDescription {
 	t.Helper()
-	if _, err := analytics.NewRecorder(&analytics.Store{}, nil, analytics.RecorderConfig{Registerer: n.Metrics}); err != nil {
-		t.Fatal(err)
-	}
+	analytics.NewRecorder(&analytics.Store{}, nil, analytics.RecorderConfig{Registerer: n.Metrics}) // registers its metrics
 	descs := make(chan *prometheus.Desc)
 	go func() { defer close(descs); n.Metrics.Describe(descs) }()
 	metrics := map[string]metricDescription{}

@@ -41,7 +41,7 @@ const (
 const notifiedFile = "told.json"
 
 // openAlerts creates the alerting for error budgets and for node and log incidents. addParts starts it.
-func (n *Node) openAlerts(_ context.Context) (err error) {
+func (n *Node) openAlerts(context.Context) error {
 	n.expectLeaders()
 	ledger := alertLedger{n.buckets.config, incidentsKey}
 	n.incidents = incidents.New(incidents.Config{
@@ -52,22 +52,19 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 		Setup: n.Registry, Ignored: n.ignoredEvents,
 	})
 	c := n.cfg.Alerts
-	n.alerts, err = alerts.New(alerts.Config{
+	n.alerts = alerts.New(alerts.Config{
 		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{n.buckets.config, alertsKey}, Publisher: alertPublisher{n},
 		Incidents: n.incidents.All, Outcomes: incidents.Outcomes{Dead: n.Journal, Healths: n.System.HealthsOf}, AdminURL: n.adminURL,
 		Every: c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
 		Delays: withUnfitNodes(n.System.Delays, n.members.View), Metrics: n.Metrics, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
-	if err != nil {
-		return err
-	}
-	n.watch, err = alerts.NewWatch(alerts.WatchConfig{
+	n.watch = alerts.NewWatch(alerts.WatchConfig{
 		Find:   n.incidents.System,
 		Ledger: ledger, Publisher: alertPublisher{n}, Direct: n.notifyDirectly, First: n.election().isFirst,
 		Memory: fileMemory(filepath.Join(n.cfg.Data, notifiedFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
 		AdminURL: n.adminURL, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
-	return err
+	return nil
 }
 
 // expectLeaders keeps a manual clock from settling while a job has no leader. Each job's loop is named after its lease.

@@ -58,12 +58,13 @@ func (n *Node) openCluster(ctx context.Context) (err error) {
 	}
 	n.members = n.gossip
 	n.onClose(n.gossip.Leave)
-	return n.openPeers()
+	n.openPeers()
+	return nil
 }
 
 // openPeers sets up requests between nodes.
-func (n *Node) openPeers() (err error) {
-	n.peers, err = peers.New(peers.Config{
+func (n *Node) openPeers() {
+	n.peers = peers.New(peers.Config{
 		Node: n.cfg.Node.Name, Errors: actors.PeerErrors,
 		MaxAsked: 4096, MaxHandled: 4096, // each delivery in progress can have a request at its wedding
 		Resolve: func(name string) (string, bool) {
@@ -72,13 +73,9 @@ func (n *Node) openPeers() (err error) {
 		},
 		Metrics: n.Metrics, Logger: n.part("peers"),
 	})
-	if err != nil {
-		return err
-	}
 	n.onClose(func(ctx context.Context) { n.warn("peers", n.peers.Close(ctx)) })
 	n.rotation = &cluster.Rotation{Node: n.cfg.Node.Name, Ring: n.ring, Members: n.gossip, Ask: n.peers.Ask, Reseal: n.reseal}
 	n.peers.Handle(cluster.KeysKind, n.rotation.Serve)
-	return nil
 }
 
 // reseal re-encrypts the shared keys with the primary cluster key, if necessary.

@@ -30,10 +30,7 @@ func TestReadSucceedsIfEveryResponseIsSlow(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	retrier, err := stream.NewRetrier(nil, time.Minute, func() bool { return false }, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	retrier := stream.NewRetrier(nil, time.Minute, func() bool { return false }, nil)
 	c := jsclient.Client{Query: conn, Retrier: retrier}
 	if seq, err := c.Newest(t.Context(), "WED", "a"); seq != 7 || err != nil {
 		t.Errorf("Newest returned %d, %v; want 7", seq, err)

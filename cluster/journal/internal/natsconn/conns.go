@@ -86,9 +86,7 @@ func (c *Conns) Connect() error {
 	if c.Writer, err = stream.NewPublisher(c.Pub, c.AckTimeout, batched, stored); err != nil {
 		return err
 	}
-	if c.Retrier, err = stream.NewRetrier(c.Writer, c.Patience, c.Lost, c.Metrics); err != nil {
-		return err
-	}
+	c.Retrier = stream.NewRetrier(c.Writer, c.Patience, c.Lost, c.Metrics)
 	c.Jet.Moves = map[string]*atomic.Uint64{}
 	for _, name := range layout.AllStreams() {
 		c.Jet.Moves[name] = new(atomic.Uint64)
