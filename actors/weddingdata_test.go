@@ -63,7 +63,7 @@ func recordIsGone(w *wedding.Wedding) bool { return w == nil }
 func (n *node) awaitNoBacklog() {
 	n.t.Helper()
 	testkit.Eventually(n.t, "an empty backlog", func() (progress.Backlog, bool) {
-		b, err := n.journal.Weddings().Backlog(n.t.Context())
+		b, err := n.journal.Routing.Backlog(n.t.Context())
 		return b, err == nil && len(b) == 0
 	})
 }
@@ -126,7 +126,7 @@ func TestWeddingsAreBuiltFromEventsOfAnEarlierRelease(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	testkit.Eventually(t, "the replay", func() (error, bool) {
-		done, err := n.journal.Weddings().Upgraded(ctx)
+		done, err := n.journal.Routing.BacklogUpgraded(ctx)
 		return err, done
 	})
 	if _, err := n.Weddings().Get(ctx, "c9"); err != nil {

@@ -65,10 +65,7 @@ func TestAdditionsKeepTheSchemaVersion(t *testing.T) {
 	}
 	execute(t, connect(t, engine.Server(t).DSN()), "CREATE DATABASE "+status().Database)
 	conn := connect(t, dsn)
-	steps, err := schema.Steps()
-	if err != nil {
-		t.Fatal(err)
-	}
+	steps := schema.Steps()
 	for _, step := range steps {
 		if step.Version == 1 {
 			execute(t, conn, "CREATE TABLE schema_versions (version UInt32, name String, applied_at DateTime64(3, 'UTC')) ENGINE = MergeTree ORDER BY version")

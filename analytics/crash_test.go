@@ -159,7 +159,7 @@ func maybeRecord() {
 		if err := json.Unmarshal([]byte(text), &log); err != nil {
 			return err
 		}
-		store, err := analytics.Open(context.Background(), log.DSN)
+		store, err := analytics.Open(log.DSN, "")
 		if err != nil {
 			return err
 		}

@@ -83,7 +83,7 @@ func unavailableDSN(t *testing.T) string {
 
 func openStore(t testing.TB, dsn string) *analytics.Store {
 	t.Helper()
-	s, err := analytics.Open(t.Context(), dsn)
+	s, err := analytics.Open(dsn, "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -82,10 +82,7 @@ func (s *Store) define(ctx context.Context, conn driver.Conn, statement string) 
 
 // pending returns the schema's version and the files that were not applied yet, or ErrNewerSchema.
 func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err error) {
-	steps, err := schema.Steps()
-	if err != nil {
-		return 0, nil, err
-	}
+	steps := schema.Steps()
 	var at uint32
 	if err := s.conn.QueryRow(ctx, "SELECT max(version) FROM schema_versions").Scan(&at); err != nil {
 		return 0, steps, fmt.Errorf("read the schema's version: %w", err)
@@ -96,23 +93,23 @@ func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err 
 	}
 	additions, err1 := s.lacksAdditions(ctx)
 	if additions {
-		steps = append(steps, schema.Additions())
+		steps = append(steps, schema.File("additions.sql"))
 	}
 	causes, err2 := s.lacksCauses(ctx)
 	if causes || additions {
-		steps = append(steps, schema.Causes())
+		steps = append(steps, schema.File("causes.sql"))
 	}
 	outcomes, err3 := s.lacksOutcomes(ctx)
 	if outcomes || causes || additions {
-		steps = append(steps, schema.Outcomes())
+		steps = append(steps, schema.File("outcomes.sql"))
 	}
 	rebuilds, err4 := s.lacksView(ctx, "rebuild_progress")
 	if rebuilds {
-		steps = append(steps, schema.Rebuilds())
+		steps = append(steps, schema.File("rebuilds.sql"))
 	}
 	messages, err5 := s.lacksView(ctx, "messages")
 	if messages {
-		steps = append(steps, schema.Messages())
+		steps = append(steps, schema.File("messages.sql"))
 	}
 	return int(at), steps[at:], errors.Join(err1, err2, err3, err4, err5)
 }
@@ -216,11 +213,9 @@ type TableStatus struct {
 
 // SchemaStatus returns the status of the schema without changing anything.
 func (s *Store) SchemaStatus(ctx context.Context) (SchemaStatus, error) {
-	steps, err := schema.Steps()
-	if err != nil {
-		return SchemaStatus{}, err
-	}
+	steps := schema.Steps()
 	status := SchemaStatus{Database: s.options.Auth.Database, Latest: len(steps), Pending: []string{}, Tables: []TableStatus{}}
+	var err error
 	switch status.Server, err = s.supportedVersion(ctx); {
 	case isException(err, unknownDatabase):
 	case err != nil:

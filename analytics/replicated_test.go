@@ -12,11 +12,8 @@ import (
 func TestEngineReadsStatementsOnCluster(t *testing.T) {
 	t.Parallel()
 	conn := connect(t, engine.Server(t).DSN())
-	steps, err := schema.Steps()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, step := range append(steps, schema.Additions(), schema.Causes(), schema.Outcomes()) {
+	steps := schema.Steps()
+	for _, step := range append(steps, schema.File("additions.sql"), schema.File("causes.sql"), schema.File("outcomes.sql")) {
 		for _, statement := range step.Statements {
 			var read string
 			if err := conn.QueryRow(t.Context(), "SELECT formatQuery($1)", schema.OnCluster(statement, "main")).Scan(&read); err != nil {
@@ -34,7 +31,7 @@ func TestOnClusterStatementsRunOnlyWhenNeeded(t *testing.T) {
 	t.Parallel()
 	dsn := engine.MigratedDSN(t)
 	onCluster := func(dsn string) *analytics.Store {
-		store, err := analytics.Open(t.Context(), dsn, analytics.OnCluster("elsewhere"))
+		store, err := analytics.Open(dsn, "elsewhere")
 		if err != nil {
 			t.Fatal(err)
 		}

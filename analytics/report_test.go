@@ -174,7 +174,7 @@ func TestOpen(t *testing.T) {
 		"://u:hunter2@h":                           "",
 		"clickhouse://u:hunter2@h?dial_timeout=no": "",
 	} {
-		store, err := analytics.Open(t.Context(), dsn)
+		store, err := analytics.Open(dsn, "")
 		if err == nil {
 			_ = store.Close()
 			if strings.Contains(dsn, "99999999") || dsn == "" {

@@ -31,13 +31,6 @@ type Store struct {
 // connection's read timeout, so that the client receives the error that names the slow server.
 const replicaWait = 30
 
-// Option changes how a store is opened.
-type Option func(*Store)
-
-// OnCluster makes Migrate create replicated tables on all servers of the named ClickHouse cluster.
-// An empty name means a single server.
-func OnCluster(name string) Option { return func(s *Store) { s.cluster = name } }
-
 // DSNError describes an invalid DSN. It never includes the password.
 type DSNError struct{ Reason string }
 
@@ -52,7 +45,9 @@ var databaseName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]{0,63}$`)
 // clickhouse-go parameters. The schemes http and https select the HTTP interface.
 // The database defaults to DefaultDatabase. Open does not connect, so connection errors
 // appear on first use. Any error is a *DSNError.
-func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
+//
+// If cluster is not empty, Migrate creates replicated tables on all servers of that ClickHouse cluster.
+func Open(dsn, cluster string) (*Store, error) {
 	if u, err := url.Parse(dsn); err == nil && u.Scheme == "https" && !u.Query().Has("secure") {
 		u.RawQuery = strings.TrimPrefix(u.RawQuery+"&secure=true", "&") // the driver requires both
 		dsn = u.String()
@@ -69,12 +64,9 @@ func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
 	options.DialTimeout = cmp.Or(options.DialTimeout, 5*time.Second)
 	options.ReadTimeout = cmp.Or(options.ReadTimeout, time.Minute)
 	options.ClientInfo.Products = append(options.ClientInfo.Products, struct{ Name, Version string }{Name: "wedsync"})
-	s := &Store{options: options, stale: lockStale}
+	s := &Store{options: options, cluster: cluster, stale: lockStale}
 	if err := s.openPools(); err != nil {
 		return nil, &DSNError{Reason: err.Error()}
-	}
-	for _, choose := range choices {
-		choose(s)
 	}
 	return s, nil
 }

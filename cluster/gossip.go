@@ -190,7 +190,7 @@ func (g *Gossip) SetUnfit(reason string, cutOff bool) {
 	}
 }
 
-// Send sends a member a message in one encrypted datagram, which may be lost. Releases before 1.6 ignore it.
+// Send sends a member a message in one encrypted datagram, which may be lost.
 func (g *Gossip) Send(to Member, message []byte) {
 	_ = g.list.SendToAddress(memberlist.Address{Addr: to.Addr, Name: to.Name}, message) // a failure is like a loss
 }

@@ -74,8 +74,8 @@ type Member struct {
 	Version     string // release of the node
 	Empty       bool   // has no log data on disk
 	Failed      bool   // it is unfit, and gets no shards
-	Reason      string // why it is unfit; "" in releases before 1.6
+	Reason      string // why it is unfit
 	CutOff      bool   // it is unfit, and must have no connection to the other replicas of the log
-	Shards      int    // number of shards in the log; 0 while the node joins, and in releases that predate workers
+	Shards      int    // number of shards in the log; 0 while the node joins
 	Level       uint8  // see upgrade.Level
 }

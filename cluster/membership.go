@@ -10,6 +10,8 @@ import (
 type Membership interface {
 	// View returns the current members. It never blocks.
 	View() *View
+	// Owner returns the node to which the current view assigns a shard.
+	Owner(shard int) string
 	// Subscribe registers changed to be called after each change of the view. changed runs on the goroutine that
 	// made the change and must not block. No new call starts after stop returns.
 	Subscribe(changed func()) (stop func())

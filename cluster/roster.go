@@ -8,6 +8,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 )
 
 var (
@@ -72,13 +74,6 @@ func (r *roster) takeNameReports() (known bool, by rival) {
 	return known, by
 }
 
-func (r *roster) wake() {
-	select {
-	case r.changed <- struct{}{}:
-	default:
-	}
-}
-
 // NotifyJoin records a node that has joined or rejoined.
 func (r *roster) NotifyJoin(n *memberlist.Node) { r.NotifyUpdate(n) }
 
@@ -93,7 +88,7 @@ func (r *roster) NotifyUpdate(n *memberlist.Node) {
 	r.mu.Lock()
 	r.nodes[n.Name] = m.member(n.Name, n.Address())
 	r.mu.Unlock()
-	r.wake()
+	signal.Wake(r.changed)
 }
 
 // NotifyLeave removes a node that has left or died.
@@ -101,7 +96,7 @@ func (r *roster) NotifyLeave(n *memberlist.Node) {
 	r.mu.Lock()
 	delete(r.nodes, n.Name)
 	r.mu.Unlock()
-	r.wake()
+	signal.Wake(r.changed)
 }
 
 // NotifyConflict records another node with this node's name.

@@ -13,8 +13,8 @@ var ErrNotSealed = errors.New("cluster: none of this node's cluster keys can dec
 
 // Seal encrypts data that nodes share through the log. It uses AES-256-GCM with the primary key and prepends a
 // random nonce. purpose is not secret, but Open must be given the same value.
-func (r *Keyring) Seal(purpose string, plain []byte) ([]byte, error) {
-	return newAEAD(r.all()[0]).Seal(nil, nil, plain, []byte(purpose)), nil // #nosec G407 -- the AEAD generates its own nonces
+func (r *Keyring) Seal(purpose string, plain []byte) []byte {
+	return newAEAD(r.all()[0]).Seal(nil, nil, plain, []byte(purpose)) // #nosec G407 -- the AEAD generates its own nonces
 }
 
 // Open decrypts the output of Seal with any key in the keyring, or fails with ErrNotSealed. If primary is false,

@@ -13,12 +13,12 @@ func TestSealed(t *testing.T) {
 	t.Parallel()
 	one, two := cluster.GenerateKey(), cluster.GenerateKey()
 	mine, theirs := ring(t, one), ring(t, one)
-	sealed, err := mine.Seal("keys", []byte("plain"))
-	if err != nil || bytes.Contains(sealed, []byte("plain")) {
-		t.Fatalf("%q, %v", sealed, err)
+	sealed := mine.Seal("keys", []byte("plain"))
+	if bytes.Contains(sealed, []byte("plain")) {
+		t.Fatalf("%q", sealed)
 	}
-	if again, err := mine.Seal("keys", []byte("plain")); err != nil || bytes.Equal(again, sealed) {
-		t.Errorf("it is sealed the same twice: %v", err)
+	if bytes.Equal(mine.Seal("keys", []byte("plain")), sealed) {
+		t.Error("it is sealed the same twice")
 	}
 	opens := func(step string, primary bool) {
 		t.Helper()

@@ -22,7 +22,7 @@ import (
 // missed adds events to the backlog, because their wedding could not be updated.
 func (s *Service) missed(ctx context.Context, cause progress.Cause, positions ...uint64) error {
 	spans := spansOf(collect.Filter(positions, func(seq uint64) bool { return seq > 0 }), cause) // only events that are in the log
-	if err := s.Journal.Weddings().AddToBacklog(ctx, spans...); err != nil {
+	if err := s.Journal.Routing.AddToBacklog(ctx, spans...); err != nil {
 		return fmt.Errorf("note an event that its wedding lacks: %w", err)
 	}
 	s.Unapplied.Add(float64(len(spans)))
@@ -216,7 +216,7 @@ func (c *catchUp) page(ctx context.Context, span progress.Span) (end uint64, err
 			return 0, err
 		}
 	}
-	return span.To, c.Journal.Weddings().ChangeBacklog(ctx, func(b progress.Backlog) progress.Backlog { return b.Remove(span).Add(keep...) })
+	return span.To, c.Journal.Routing.ChangeBacklog(ctx, func(b progress.Backlog) progress.Backlog { return b.Remove(span).Add(keep...) })
 }
 
 // apply adds one event to its wedding, and reports whether any of its deliveries is pending.
@@ -281,7 +281,7 @@ func (mt Maintainer) rebuild(ctx context.Context, id string) error {
 	first, last, err := mt.s.Journal.Bounds(ctx)
 	first = max(first, 1)
 	if err == nil && first <= last {
-		err = mt.s.Journal.Weddings().AddToBacklog(ctx, progress.Span{From: first, To: last, Cause: progress.Earlier})
+		err = mt.s.Journal.Routing.AddToBacklog(ctx, progress.Span{From: first, To: last, Cause: progress.Earlier})
 	}
 	if err != nil {
 		return err
@@ -292,7 +292,7 @@ func (mt Maintainer) rebuild(ctx context.Context, id string) error {
 // AddUnapplied adds a wedding's events among the newest of the backlog to w, which is the caller's copy of the wedding.
 // An edit must be compared with the values that were published, even if the store could not save them.
 func (s *Service) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
-	backlog, err := s.Journal.Weddings().Backlog(ctx)
+	backlog, err := s.Journal.Routing.Backlog(ctx)
 	left := uint64(replayPage)
 	var statements []*facts.Statement
 	for _, span := range slices.Backward(backlog) {

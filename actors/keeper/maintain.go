@@ -95,7 +95,7 @@ func (mt Maintainer) applyBacklog(ctx context.Context, r *retryState) {
 	if ctx.Err() != nil {
 		return
 	}
-	r.left, _ = mt.s.Journal.Weddings().Backlog(ctx) // after an error, the next poll finds a change
+	r.left, _ = mt.s.Journal.Routing.Backlog(ctx) // after an error, the next poll finds a change
 	r.pause = min(max(2*r.pause, pollEvery), longestPause)
 	if !slices.Equal(backlog, r.left) {
 		r.pause = 0
@@ -111,7 +111,7 @@ func (mt Maintainer) applyBacklog(ctx context.Context, r *retryState) {
 
 // noteLost marks the events that have left the log before they could be applied, and returns the backlog.
 func (mt Maintainer) noteLost(ctx context.Context, r *retryState) (progress.Backlog, error) {
-	store := mt.s.Journal.Weddings()
+	store := mt.s.Journal.Routing
 	backlog, err := store.Backlog(ctx)
 	if len(backlog) == 0 || err != nil {
 		return nil, err

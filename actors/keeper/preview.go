@@ -129,6 +129,6 @@ func (pv Previewer) unapplied(ctx context.Context, seq uint64) (bool, error) {
 	if routed, err := pv.s.Journal.Routing.RoutedUpTo(ctx); routed < seq || err != nil {
 		return true, err
 	}
-	backlog, err := pv.s.Journal.Weddings().Backlog(ctx)
+	backlog, err := pv.s.Journal.Routing.Backlog(ctx)
 	return slices.ContainsFunc(backlog, func(span progress.Span) bool { return span.From <= seq && seq <= span.To }), err
 }

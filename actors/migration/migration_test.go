@@ -151,7 +151,7 @@ func TestCalendarsAreImportedAtEachStartUntilTheirEntriesHaveExpired(t *testing.
 func TestCalendarsWaitForTheRetainedEvents(t *testing.T) {
 	t.Parallel()
 	in := newInstallation(t)
-	store, span := in.Weddings.Journal.Weddings(), progress.Span{From: 1, To: 1, Cause: progress.Earlier}
+	store, span := in.Weddings.Journal.Routing, progress.Span{From: 1, To: 1, Cause: progress.Earlier}
 	in.must(store.AddToBacklog(t.Context(), span))
 	in.ImportCalendars = func(ctx context.Context) (bool, error) {
 		if backlog, err := store.Backlog(ctx); err != nil || len(backlog) > 0 {

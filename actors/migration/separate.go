@@ -99,7 +99,7 @@ func (m *Migration) repair(ctx context.Context, key string, seen []facts.Sightin
 	if r.Mixed {
 		s.Log.Warn().Str("wedding", w.ID).Int("events", len(r.Events)).Msg("an earlier release may have merged other weddings into this one; separating and flagging them")
 		replay := collect.Map(r.Replay, func(seq uint64) progress.Span { return progress.Span{From: seq, To: seq, Cause: progress.Earlier} })
-		if err := s.Journal.Weddings().AddToBacklog(ctx, replay...); err != nil {
+		if err := s.Journal.Routing.AddToBacklog(ctx, replay...); err != nil {
 			return nil, err
 		}
 	}

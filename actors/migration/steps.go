@@ -22,7 +22,7 @@ func (m *Migration) adoptContacts(ctx context.Context) error {
 // retained events, because a stranger's entry must not be the first trace of a wedding that has events.
 func (m *Migration) importCalendars(ctx context.Context) error {
 	for {
-		if replayed, _ := m.Weddings.Journal.Weddings().Upgraded(ctx); replayed { // the next poll retries
+		if replayed, _ := m.Weddings.Journal.Routing.BacklogUpgraded(ctx); replayed { // the next poll retries
 			break
 		}
 		if !backoff.Sleep(ctx, pollEvery) {

@@ -109,7 +109,7 @@ func TestHTTPInterface(t *testing.T) {
 		}
 	}})
 	defer server.Close()
-	store, err := analytics.Open(t.Context(), "https://"+writer.User.String()+"@"+server.Listener.Addr().String()+"/over_https?skip_verify=true")
+	store, err := analytics.Open("https://"+writer.User.String()+"@"+server.Listener.Addr().String()+"/over_https?skip_verify=true", "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -133,7 +133,7 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 	case <-ctx.Done():
 		return nil
 	}
-	store, err := analytics.Open(ctx, address, analytics.OnCluster(r.cfg.Cluster))
+	store, err := analytics.Open(address, r.cfg.Cluster)
 	if err != nil {
 		return fmt.Errorf("clickhouse: %w", err)
 	}

@@ -1,6 +1,7 @@
 package schema_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,13 +12,10 @@ import (
 // Every table of every file is replicated, and every statement is for all servers, once.
 func TestOnCluster(t *testing.T) {
 	t.Parallel()
-	steps, err := schema.Steps()
-	if err != nil {
-		t.Fatal(err)
-	}
+	steps := schema.Steps()
 	engine := regexp.MustCompile(`ENGINE = (\w+)`)
 	replicated := 0
-	for _, step := range append(steps, schema.Additions(), schema.Causes(), schema.Outcomes()) {
+	for _, step := range append(steps, schema.File("additions.sql"), schema.File("causes.sql"), schema.File("outcomes.sql")) {
 		for _, statement := range step.Statements {
 			got := schema.OnCluster(statement, "main")
 			if strings.Count(got, " ON CLUSTER 'main'") != 1 {
@@ -49,6 +47,15 @@ func TestOnCluster(t *testing.T) {
 	} {
 		if got := schema.OnCluster(statement, "c"); got != want {
 			t.Errorf("%q became %q", statement, got)
+		}
+	}
+}
+
+func TestFilesAreNumberedWithoutGaps(t *testing.T) {
+	t.Parallel()
+	for _, step := range schema.Steps() {
+		if !strings.HasPrefix(step.Name, fmt.Sprintf("%04d_", step.Version)) {
+			t.Errorf("%s should have the number %d", step.Name, step.Version)
 		}
 	}
 }

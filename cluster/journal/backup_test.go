@@ -171,7 +171,7 @@ func TestRestoreReproducesTheLog(t *testing.T) {
 		return saved, journal.BackupStopped(t.Context(), dir, logger(t), saved.create, nil)
 	}
 	dir := status(t, old).Store
-	if _, err := stopped(dir); !errors.Is(err, journal.ErrLocked) {
+	if _, err := stopped(dir); !errors.Is(err, logerr.ErrLocked) {
 		t.Errorf("backing up a log that is open: %v", err)
 	}
 	if _, err := stopped(t.TempDir()); !errors.Is(err, journal.ErrNotFound) {
@@ -204,11 +204,11 @@ func TestRestoreReproducesTheLog(t *testing.T) {
 	if l := mustClaim(t, j, "0"); l.Epoch != 1 {
 		t.Errorf("a lease of the old log was restored: the next epoch is %d", l.Epoch)
 	}
-	if err := saved.restore(t, cfg); !errors.Is(err, journal.ErrLocked) {
+	if err := saved.restore(t, cfg); !errors.Is(err, logerr.ErrLocked) {
 		t.Errorf("restoring into an open log: %v", err)
 	}
 	closeJournal(t, j)
-	if err := saved.restore(t, cfg); !errors.Is(err, journal.ErrNotEmpty) || !strings.Contains(err.Error(), "empty data folder") {
+	if err := saved.restore(t, cfg); !errors.Is(err, logerr.ErrNotEmpty) || !strings.Contains(err.Error(), "empty data folder") {
 		t.Errorf("restoring over a log: %v", err)
 	}
 	j = openWith(t, cfg)
@@ -272,18 +272,18 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 		kind error
 		says string
 	}{
-		"nothing":   {folder{}, journal.ErrForeign, backup.ManifestFile},
-		"partial":   {saved.without(backup.ManifestFile), journal.ErrForeign, backup.ManifestFile},
-		"a file":    {saved.without("DL.snapshot"), journal.ErrForeign, "DL.snapshot"},
-		"damaged":   {saved.with("EV.snapshot", damaged), journal.ErrForeign, "EV.snapshot"},
-		"cut short": {saved.with("EV.snapshot", damaged[:100]), journal.ErrForeign, "100 bytes"},
-		"no JSON":   {saved.with(backup.ManifestFile, []byte("x")), journal.ErrForeign, "manifest.json"},
-		"newer":     {saved.with(backup.ManifestFile, []byte(`{"format":3,"streams":"elsewhere"}`)), journal.ErrNewer, "format 3"},
-		"no stream": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) { m["streams"] = m["streams"].([]any)[1:] })), journal.ErrForeign, `"KV_seen"`},
+		"nothing":   {folder{}, logerr.ErrForeign, backup.ManifestFile},
+		"partial":   {saved.without(backup.ManifestFile), logerr.ErrForeign, backup.ManifestFile},
+		"a file":    {saved.without("DL.snapshot"), logerr.ErrForeign, "DL.snapshot"},
+		"damaged":   {saved.with("EV.snapshot", damaged), logerr.ErrForeign, "EV.snapshot"},
+		"cut short": {saved.with("EV.snapshot", damaged[:100]), logerr.ErrForeign, "100 bytes"},
+		"no JSON":   {saved.with(backup.ManifestFile, []byte("x")), logerr.ErrForeign, "manifest.json"},
+		"newer":     {saved.with(backup.ManifestFile, []byte(`{"format":3,"streams":"elsewhere"}`)), logerr.ErrNewer, "format 3"},
+		"no stream": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) { m["streams"] = m["streams"].([]any)[1:] })), logerr.ErrForeign, `"KV_seen"`},
 		"twice": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) {
 			m["streams"] = append(m["streams"].([]any), m["streams"].([]any)[0])
-		})), journal.ErrForeign, `"KV_seen"`},
-		"no epoch": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) { delete(m, "epoch") })), journal.ErrForeign, "epoch"},
+		})), logerr.ErrForeign, `"KV_seen"`},
+		"no epoch": {saved.with(backup.ManifestFile, manifest(func(m map[string]any) { delete(m, "epoch") })), logerr.ErrForeign, "epoch"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -325,14 +325,14 @@ func TestInterruptedRestore(t *testing.T) {
 	if !errors.Is(err, broken) {
 		t.Fatalf("%v, want what the file says", err)
 	}
-	refused(t, cfg, journal.ErrRestoring, "run it again")
+	refused(t, cfg, logerr.ErrRestoring, "run it again")
 	err = saved.restore(t, cfg, func(r *journal.Restore) {
 		r.Finish = func(context.Context, *journal.Journal) error { return broken }
 	})
 	if !errors.Is(err, broken) {
 		t.Fatalf("%v, want what Finish says", err)
 	}
-	refused(t, cfg, journal.ErrRestoring, "run it again")
+	refused(t, cfg, logerr.ErrRestoring, "run it again")
 	must(t, saved.restore(t, cfg))
 	u.check(t, openWith(t, cfg))
 }
@@ -412,15 +412,15 @@ func TestClusterRestoreFromSingleNode(t *testing.T) {
 	u.check(t, n.nodes[2])
 	next := expectLive(t, n.nodes[1], "new:one")
 	next(mustAppend(t, n.nodes[0], newEvent("new:one")).Seq, 0)
-	if err := saved.restore(t, n.cfgs[0]); !errors.Is(err, journal.ErrLocked) {
+	if err := saved.restore(t, n.cfgs[0]); !errors.Is(err, logerr.ErrLocked) {
 		t.Errorf("restoring beside a node that runs: %v", err)
 	}
 	edgeConfig := n.edgeConfig()
-	if err := saved.restore(t, edgeConfig); !errors.Is(err, journal.ErrNotEmpty) {
+	if err := saved.restore(t, edgeConfig); !errors.Is(err, logerr.ErrNotEmpty) {
 		t.Errorf("restoring into a cluster that runs: %v", err)
 	}
 
-	if err := journal.BackupStopped(t.Context(), n.cfgs[0].Dir, logger(t), folder{}.create, nil); !errors.Is(err, journal.ErrForeign) {
+	if err := journal.BackupStopped(t.Context(), n.cfgs[0].Dir, logger(t), folder{}.create, nil); !errors.Is(err, logerr.ErrForeign) {
 		t.Errorf("backing up one node's part: %v", err)
 	}
 

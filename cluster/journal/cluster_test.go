@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
@@ -202,7 +203,7 @@ func TestStandaloneStoreCannotJoinACluster(t *testing.T) {
 	closeJournal(t, openWith(t, journal.Config{Dir: dir, Logger: logger(t)}))
 	addr := freeAddr(t)
 	refused(t, journal.Config{Dir: dir, Cluster: &journal.Cluster{Routes: addr, Peers: []string{addr, freeAddr(t), freeAddr(t)}, Clients: freeAddr(t)}},
-		journal.ErrForeign, `"standalone"`, `"cluster"`)
+		logerr.ErrForeign, `"standalone"`, `"cluster"`)
 }
 
 // A new cluster needs all three nodes. A single node waits until its context is done.

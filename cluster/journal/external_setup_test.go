@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -154,7 +155,7 @@ func TestClusterOfExternalServers(t *testing.T) {
 	t.Log("a backup restores only into an empty account")
 	backup, shared := backUp(t, nodes[1], false), c.cfg
 	shared.External.Shared = true
-	if err := backup.restore(t, shared); !errors.Is(err, journal.ErrNotEmpty) {
+	if err := backup.restore(t, shared); !errors.Is(err, logerr.ErrNotEmpty) {
 		t.Fatalf("restoring over the log: %v, want ErrNotEmpty", err)
 	}
 	c.empty(nodes)

@@ -46,8 +46,8 @@ func TestExternalMarker(t *testing.T) {
 		t.Fatal(err)
 	}
 	for marker, want := range map[string]error{
-		`{"format":3}`: journal.ErrNewer, `x`: journal.ErrForeign,
-		`{"format":1,"mode":"standalone","shards":8,"epoch":"e"}`: journal.ErrForeign,
+		`{"format":3}`: logerr.ErrNewer, `x`: logerr.ErrForeign,
+		`{"format":1,"mode":"standalone","shards":8,"epoch":"e"}`: logerr.ErrForeign,
 	} {
 		if _, err := kv.PutString(t.Context(), "marker", marker); err != nil {
 			t.Fatal(err)
@@ -255,7 +255,7 @@ func TestExternalTooOld(t *testing.T) {
 		}
 	}()
 	_, err = journal.Open(t.Context(), journal.Config{URL: "nats://" + l.Addr().String(), Logger: logger(t)})
-	if !errors.Is(err, journal.ErrForeign) || !strings.Contains(err.Error(), "2.10.22; use 2.12 or newer") {
+	if !errors.Is(err, logerr.ErrForeign) || !strings.Contains(err.Error(), "2.10.22; use 2.12 or newer") {
 		t.Errorf("%v", err)
 	}
 }

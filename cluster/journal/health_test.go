@@ -8,6 +8,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -49,7 +50,7 @@ func TestClusterNodeReportsStoppedLog(t *testing.T) {
 	}
 	must(t, j.Disable())
 	testkit.EventuallyEqual(t, "the node has failed", true, func() bool { return j.Health.Failed() != nil })
-	if err := j.Health.Failed(); !errors.Is(err, journal.ErrStopped) || n.nodes[1].Health.Failed() != nil {
+	if err := j.Health.Failed(); !errors.Is(err, logerr.ErrStopped) || n.nodes[1].Health.Failed() != nil {
 		t.Errorf("%v, want ErrStopped", err)
 	}
 }

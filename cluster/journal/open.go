@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"errors"
 
 	"github.com/google/uuid"
 
@@ -26,7 +25,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddinglog"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
-	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/journal/offsets"
 	"github.com/wedsync/wedsync/cluster/journal/recordlog"
@@ -189,14 +187,14 @@ func (j *Journal) assemble() {
 		Life: j.life, Jet: j.jet, JS: j.conns.JS, Bucket: j.Buckets.Get(layout.BucketRouted), Space: j.space, Syncer: j.syncer,
 		Shards: j.catalog.Shards(), Replicas: j.plan.Replicas, Upgraded: j.catalog.Upgraded, Path: j.path, Logger: j.log,
 	}
-	j.weddings.jet, j.weddings.offsets = j.jet, j.Routing
+	j.weddings.jet = j.jet
 	j.Clients = &clientsync.Store{Jet: j.jet, Buckets: j.Buckets, Space: j.space}
 	var cache *standalone.Cache
 	if j.follower != nil {
 		cache = j.follower.Cache
 	}
 	j.shards = shards.New(j.Shards(), shards.Config{
-		Life: j.life, Conns: j.conns, Jet: j.jet, Offsets: j.Routing, Queue: j.Work, Space: j.space, Syncer: j.syncer,
+		Life: j.life, Conns: j.conns, Jet: j.jet, Offsets: j.Routing, Queue: j.Work, Syncer: j.syncer,
 		Cursors: j.cursors, Cache: cache, Logger: j.log,
 	})
 	j.Retention = retention.New(retention.Config{
@@ -218,9 +216,6 @@ func (j *Journal) assemble() {
 func (j *Journal) openDirectory() (err error) {
 	if j.cfg.Dir != "" {
 		dir, err := datadir.Open(j.cfg.Dir)
-		if refused, ok := errors.AsType[*datadir.Error](err); ok {
-			return (*logerr.StoreError)(refused)
-		}
 		if err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
@@ -131,8 +132,8 @@ func TestUndecodableRoutingProgress(t *testing.T) {
 	j, _ := relayed(t, n, "a")
 	lease := mustClaim(t, j, shards.ShardLease(0))
 	for mark, want := range map[string]error{
-		`{`: nil, `{"v":99,"next":1}`: journal.ErrNewer,
-		`{"v":1,"next":3,"open":[3]}`: journal.ErrForeign, `{"v":1,"next":3,"open":[2,1]}`: journal.ErrForeign,
+		`{`: nil, `{"v":99,"next":1}`: logerr.ErrNewer,
+		`{"v":1,"next":3,"open":[3]}`: logerr.ErrForeign, `{"v":1,"next":3,"open":[2,1]}`: logerr.ErrForeign,
 	} {
 		setMark(t, n, 0, mark)
 		if _, err := j.Shard(t.Context(), 0, lease); err == nil || want != nil && !errors.Is(err, want) {

@@ -101,7 +101,7 @@ func TestLockedStore(t *testing.T) {
 	j := openWith(t, cfg)
 	_, err := journal.Open(t.Context(), cfg)
 	pid := fmt.Sprintf("pid %d", os.Getpid())
-	if !errors.Is(err, journal.ErrLocked) || !strings.Contains(err.Error(), pid) || !strings.Contains(err.Error(), cfg.Dir) {
+	if !errors.Is(err, logerr.ErrLocked) || !strings.Contains(err.Error(), pid) || !strings.Contains(err.Error(), cfg.Dir) {
 		t.Errorf("opening it twice: %v, want ErrLocked with %s", err, pid)
 	}
 	dupDescriptor(t, filepath.Join(cfg.Dir, "wedsync.lock"))
@@ -138,7 +138,7 @@ func TestForeignStore(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "photos", "wedding.jpg"), "x")
-	refused(t, journal.Config{Dir: dir}, journal.ErrForeign, `"photos"`)
+	refused(t, journal.Config{Dir: dir}, logerr.ErrForeign, `"photos"`)
 
 	for name, marker := range map[string]string{
 		"not JSON": "{", "of nothing": "{}", "of another program": `{"name":"x"}`, "empty": "",
@@ -149,13 +149,13 @@ func TestForeignStore(t *testing.T) {
 			dir := t.TempDir()
 			write(t, filepath.Join(dir, "wedsync.json"), marker)
 			write(t, filepath.Join(dir, "wedsync.lock"), fmt.Sprintln(os.Getpid()))
-			refused(t, journal.Config{Dir: dir}, journal.ErrForeign)
+			refused(t, journal.Config{Dir: dir}, logerr.ErrForeign)
 		})
 	}
 	newer := t.TempDir()
 	write(t, filepath.Join(newer, "wedsync.json"), `{"format":3,"something":"else"}`)
 	write(t, filepath.Join(newer, "wedsync.lock"), fmt.Sprintln(os.Getpid()))
-	refused(t, journal.Config{Dir: newer}, journal.ErrNewer, "format 3")
+	refused(t, journal.Config{Dir: newer}, logerr.ErrNewer, "format 3")
 }
 
 func write(t *testing.T, path, data string) {

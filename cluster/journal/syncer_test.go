@@ -16,6 +16,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -299,7 +300,7 @@ func TestFailedSyncStopsTheLog(t *testing.T) {
 	if _, err := j.Append(t.Context(), ev); !errors.Is(err, journal.ErrUnavailable) {
 		t.Errorf("Append of the same event after the disk has recovered: %v, want ErrUnavailable", err)
 	}
-	testkit.EventuallyEqual(t, "the log has stopped", true, func() bool { return errors.Is(j.Health.Refuses(), journal.ErrStopped) })
+	testkit.EventuallyEqual(t, "the log has stopped", true, func() bool { return errors.Is(j.Health.Refuses(), logerr.ErrStopped) })
 	if err := j.Health.Refuses(); !strings.Contains(err.Error(), "restart the machine") {
 		t.Errorf("Refuses: %v, want the remedy", err)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -102,7 +103,7 @@ func TestWeddingsAreBackedUp(t *testing.T) {
 		followIndex(t, j).expect(t, want)
 		saveWedding(t, j, "a", "next", revision)
 	}
-	if err := online.without("WED.snapshot").restore(t, journal.Config{Dir: t.TempDir()}); !errors.Is(err, journal.ErrForeign) {
+	if err := online.without("WED.snapshot").restore(t, journal.Config{Dir: t.TempDir()}); !errors.Is(err, logerr.ErrForeign) {
 		t.Errorf("restoring a backup that lost its weddings: %v, want ErrForeign", err)
 	}
 	var earlier struct{ Streams []struct{ Name string } } // earlier releases reject other streams in this list

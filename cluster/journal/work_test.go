@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
 )
 
@@ -220,7 +221,7 @@ func TestWorkOfAnEarlierRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.put("dl.1.crm", "{}")
-	if _, err := journal.Open(t.Context(), cfg); !errors.Is(err, journal.ErrForeign) {
+	if _, err := journal.Open(t.Context(), cfg); !errors.Is(err, logerr.ErrForeign) {
 		t.Errorf("with something in it: %v, want ErrForeign", err)
 	}
 	if s, err := js.Stream(t.Context(), "DL"); err != nil || s.Purge(t.Context()) != nil {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/backup"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
@@ -47,7 +47,7 @@ func TestBackupOfARunningNode(t *testing.T) {
 		t.Errorf("into the same folder: %+v", got)
 	}
 	if got := wedsync(t, "log", "backup", "--offline", "--to", filepath.Join(t.TempDir(), "b"), "--data", n.Config().Data); got.code != exitFailed ||
-		!strings.Contains(got.errors, journal.ErrLocked.Error()) || !strings.Contains(got.errors, "does not contain a usable backup") {
+		!strings.Contains(got.errors, logerr.ErrLocked.Error()) || !strings.Contains(got.errors, "does not contain a usable backup") {
 		t.Errorf("offline, beside the node: %+v", got)
 	}
 	other := testConfig(t, defaultShards)

@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge"
@@ -156,7 +157,7 @@ func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	if peers, err := nodes[1].Journal.CoreNodes(t.Context()); err != nil || len(peers) != 3 {
 		t.Errorf("the log is held by %+v, %v", peers, err)
 	}
-	if got := wedsync(t, restore...); got.code != exitFailed || !strings.Contains(got.errors, journal.ErrLocked.Error()) {
+	if got := wedsync(t, restore...); got.code != exitFailed || !strings.Contains(got.errors, logerr.ErrLocked.Error()) {
 		t.Errorf("restored once more: %+v", got)
 	}
 

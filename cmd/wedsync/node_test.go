@@ -17,7 +17,7 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -135,7 +135,7 @@ func TestNodeDoesNotStart(t *testing.T) {
 		change func(*node.Config)
 		want   string
 	}{
-		"the folder is in use":       {func(c *node.Config) { c.Data = running.Config().Data }, journal.ErrLocked.Error()},
+		"the folder is in use":       {func(c *node.Config) { c.Data = running.Config().Data }, logerr.ErrLocked.Error()},
 		"the port is in use":         {func(c *node.Config) { c.HTTP.Addr = strings.TrimPrefix(running.URL(), "http://") }, "address already in use"},
 		"the master key is gone":     {func(c *node.Config) { c.Secrets.MasterKeyFile = "/does/not/exist" }, "secrets.masterKeyFile: /does/not/exist does not exist"},
 		"the folder is no folder":    {func(c *node.Config) { c.Data = filepath.Join(running.Config().Data, node.APIKeyFile) }, "not a directory"},

@@ -34,7 +34,7 @@ func TestLongEveryDisplayAgreesOnAnOutage(t *testing.T) {
 	s := displays{desk: d, prometheus: startPrometheus(t, d.node.URL()), session: d.signedIn()}
 	waitComponent(t, d.node.URL(), "clickhouse", "")
 	var err error
-	if s.store, err = analytics.Open(t.Context(), dsn); err != nil {
+	if s.store, err = analytics.Open(dsn, ""); err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = s.store.Close() }()

@@ -116,7 +116,7 @@ func (e *Engine) takeIdle() string {
 
 func migrate(tb testing.TB, dsn string) {
 	tb.Helper()
-	store, err := analytics.Open(tb.Context(), dsn)
+	store, err := analytics.Open(dsn, "")
 	must(tb, err)
 	must(tb, errors.Join(store.Migrate(tb.Context()), store.Close()))
 }

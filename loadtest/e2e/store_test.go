@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
@@ -87,7 +86,7 @@ func TestStoreRefused(t *testing.T) {
 		ctx := within(t, 2*time.Minute)
 		node := newTestNode(t, "--clickhouse", "off")
 		node.start(ctx)
-		refused(t, serve(ctx, t, node.cfg.Dir), journal.ErrLocked.Error(), "pid "+strconv.Itoa(node.proc.PID()), filepath.Join(node.cfg.Dir, "log"))
+		refused(t, serve(ctx, t, node.cfg.Dir), logerr.ErrLocked.Error(), "pid "+strconv.Itoa(node.proc.PID()), filepath.Join(node.cfg.Dir, "log"))
 		if _, err := node.readiness(ctx); err != nil {
 			t.Errorf("the node that owns the directory: %v", err)
 		}
@@ -101,7 +100,7 @@ func TestStoreRefused(t *testing.T) {
 		ctx := within(t, 2*time.Minute)
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, "log", "holiday.jpg"), "not a log")
-		refused(t, serve(ctx, t, dir), "holiday.jpg", journal.ErrForeign.Error())
+		refused(t, serve(ctx, t, dir), "holiday.jpg", logerr.ErrForeign.Error())
 		if entries, err := os.ReadDir(filepath.Join(dir, "log")); err != nil || len(entries) != 1 {
 			t.Errorf("the foreign directory was modified: %v, %v", entries, err)
 		}
@@ -112,7 +111,7 @@ func TestStoreRefused(t *testing.T) {
 		dir := t.TempDir()
 		marker := filepath.Join(dir, "log", "wedsync.json")
 		write(t, marker, `{"format":3,"mode":"standalone","shards":8,"epoch":"6f2b"}`)
-		refused(t, serve(ctx, t, dir), journal.ErrNewer.Error(), "format 3")
+		refused(t, serve(ctx, t, dir), logerr.ErrNewer.Error(), "format 3")
 		if text, err := os.ReadFile(marker); err != nil || !strings.Contains(string(text), `"format":3`) {
 			t.Errorf("the newer store was modified: %s, %v", text, err)
 		}

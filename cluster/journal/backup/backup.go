@@ -18,7 +18,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
@@ -153,7 +152,7 @@ func (cp *Copier) snapshot(ctx context.Context, name string, to io.Writer) (Back
 		return out, err
 	}
 	if begun.Config == nil || begun.State == nil {
-		return out, fmt.Errorf("the snapshot response has no stream configuration or state: %w", datadir.ErrForeign)
+		return out, fmt.Errorf("the snapshot response has no stream configuration or state: %w", logerr.ErrForeign)
 	}
 	out.Config, out.State = *begun.Config, *begun.State
 	for {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
@@ -58,7 +57,7 @@ func ParseManifest(data []byte) (Manifest, error) {
 		// In a newer manifest, any field except the format may have changed.
 		var newer struct{ Format int }
 		if json.Unmarshal(data, &newer) != nil || newer.Format <= layout.Format {
-			return m, fmt.Errorf("%s: %w: it is not a backup manifest", ManifestFile, datadir.ErrForeign)
+			return m, fmt.Errorf("%s: %w: it is not a backup manifest", ManifestFile, logerr.ErrForeign)
 		}
 		m.Format = newer.Format
 	}
@@ -75,14 +74,14 @@ func ParseManifest(data []byte) (Manifest, error) {
 	}
 	for i, s := range all {
 		if !slices.Contains(known, s.Name) || s.Config.Name != s.Name || slices.ContainsFunc(all[:i], func(o BackedUpStream) bool { return o.Name == s.Name }) {
-			return m, fmt.Errorf("%s: %w: the stream %.80q is unknown or listed twice", ManifestFile, datadir.ErrForeign, s.Name)
+			return m, fmt.Errorf("%s: %w: the stream %.80q is unknown or listed twice", ManifestFile, logerr.ErrForeign, s.Name)
 		}
 	}
 	switch {
 	case len(lacks) > 0:
-		return m, fmt.Errorf("%s: %w: the streams %q are missing", ManifestFile, datadir.ErrForeign, lacks)
+		return m, fmt.Errorf("%s: %w: the streams %q are missing", ManifestFile, logerr.ErrForeign, lacks)
 	case m.Shards < 1 || m.Shards > layout.MaxShards || m.Epoch == "":
-		return m, fmt.Errorf("%s: %w: the shard count %d or the epoch %.80q is invalid", ManifestFile, datadir.ErrForeign, m.Shards, m.Epoch)
+		return m, fmt.Errorf("%s: %w: the shard count %d or the epoch %.80q is invalid", ManifestFile, logerr.ErrForeign, m.Shards, m.Epoch)
 	}
 	return m, nil
 }

@@ -16,7 +16,6 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal/internal/assets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
@@ -34,7 +33,7 @@ type Source struct {
 func (from Source) Check() (Manifest, error) {
 	data, err := from.read(ManifestFile)
 	if err != nil {
-		return Manifest{}, fmt.Errorf("%w: the backup is missing or incomplete: %w", datadir.ErrForeign, err)
+		return Manifest{}, fmt.Errorf("%w: the backup is missing or incomplete: %w", logerr.ErrForeign, err)
 	}
 	m, err := ParseManifest(data)
 	if err != nil {
@@ -60,7 +59,7 @@ func (from Source) read(file string) ([]byte, error) {
 func (from Source) checkFile(s BackedUpStream) error {
 	r, err := from.Open(s.File())
 	if err != nil {
-		return fmt.Errorf("%w: a file is missing from the backup: %w", datadir.ErrForeign, err)
+		return fmt.Errorf("%w: a file is missing from the backup: %w", logerr.ErrForeign, err)
 	}
 	defer func() { _ = r.Close() }()
 	sum := sha256.New()
@@ -69,7 +68,7 @@ func (from Source) checkFile(s BackedUpStream) error {
 		return err
 	}
 	if got := hex.EncodeToString(sum.Sum(nil)); n != s.Bytes || got != s.SHA256 {
-		return fmt.Errorf("%s: %w: it has %d bytes and the checksum %s, but the manifest lists %d and %s; use another backup", s.File(), datadir.ErrForeign, n, got, s.Bytes, s.SHA256)
+		return fmt.Errorf("%s: %w: it has %d bytes and the checksum %s, but the manifest lists %d and %s; use another backup", s.File(), logerr.ErrForeign, n, got, s.Bytes, s.SHA256)
 	}
 	return nil
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats-server/v2/server/archive"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
@@ -42,13 +41,13 @@ func RewriteSnapshot(to io.Writer, snapshot io.Reader, gap uint64, shards int) (
 			err = errors.New("it does not begin with its state")
 		}
 		if err != nil {
-			return fmt.Errorf("%w: cannot read the snapshot; was it made by an older NATS server? %s", datadir.ErrForeign, err.Error()) // io.EOF would look like its end
+			return fmt.Errorf("%w: cannot read the snapshot; was it made by an older NATS server? %s", logerr.ErrForeign, err.Error()) // io.EOF would look like its end
 		}
 		var payload io.Reader = in
 		if first && gap > 0 {
 			state, err := stateWithGap(in, gap)
 			if err != nil {
-				return fmt.Errorf("%w: the snapshot's state: %s", datadir.ErrForeign, err.Error())
+				return fmt.Errorf("%w: the snapshot's state: %s", logerr.ErrForeign, err.Error())
 			}
 			head.PayloadSize, payload = int64(len(state)), bytes.NewReader(state)
 		}

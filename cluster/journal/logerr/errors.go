@@ -13,6 +13,8 @@ import (
 
 // Sentinel errors, which package journal repeats beside the others.
 var (
+	ErrLocked    = errors.New("the store is in use by another process")
+	ErrForeign   = errors.New("the data is incompatible or damaged")
 	ErrNewer     = errors.New("the store was written by a newer release")
 	ErrTaken     = errors.New("another node has worked on the shard: take it over again")
 	ErrRestoring = errors.New("a restore into the log is in progress or was interrupted")

@@ -40,6 +40,5 @@ func IsTransient(err error) bool {
 			return true
 		}
 	}
-	api, ok := errors.AsType[*jetstream.APIError](err)
-	return ok && api.ErrorCode == CodeNoPeers
+	return HasCode(err, CodeNoPeers)
 }

@@ -2,7 +2,7 @@ package nodehealth
 
 import "time"
 
-// CoreNode describes the replication state of one core node.
+// CoreNode describes the replication state of one core node. Edge nodes receive it as JSON.
 type CoreNode struct {
 	Name    string        `json:"name"`
 	Copy    bool          `json:"copy"`    // has a replica of the event log; with more core nodes than replicas, some do not

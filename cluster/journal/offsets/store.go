@@ -17,7 +17,6 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/debounce"
 	"github.com/wedsync/wedsync/cluster/journal/internal/durability"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
@@ -94,7 +93,7 @@ func Decode(data []byte) (m shardOffset, err error) {
 	case m.V > layout.Format:
 		err = fmt.Errorf("%w: version %d", logerr.ErrNewer, m.V)
 	case errors.Is(err, progress.ErrInvalid):
-		err = fmt.Errorf("%w: %w", datadir.ErrForeign, err)
+		err = fmt.Errorf("%w: %w", logerr.ErrForeign, err)
 	case err == nil:
 		err = json.Unmarshal(data, &m.bundleRef)
 	}

@@ -142,8 +142,6 @@ func (st *Store) CheckRoom(ctx context.Context) error {
 
 // Snapshot is a copy of one channel's scheduled deliveries.
 type Snapshot struct {
-	Last uint64 // last position of the work queue in the snapshot; all released deliveries are at or before it
-
 	store *Store
 	lanes map[string]map[string]time.Time // the latest times, by lane and kind
 }
@@ -151,8 +149,7 @@ type Snapshot struct {
 // On returns a snapshot of a channel's scheduled deliveries.
 func (st *Store) On(ctx context.Context, channel string) (Snapshot, error) {
 	h := Snapshot{store: st, lanes: map[string]map[string]time.Time{}}
-	subjects, last, err := st.subjects(ctx, "wait.*."+tokenOf(channel)+".>")
-	h.Last = last
+	subjects, err := st.subjects(ctx, "wait.*."+tokenOf(channel)+".>")
 	for _, s := range subjects {
 		lane, kind := s.lane()
 		if strings.Contains(kind, pacedMark) {
@@ -225,11 +222,11 @@ func (s scheduledSubject) other(kind, other string) (subject string, ok bool) {
 	return lane + other + wedding + s.name[strings.LastIndexByte(s.name, '.'):], ok
 }
 
-// subjects returns the subjects that a filter selects, the earliest due first, and the stream's last position.
-func (st *Store) subjects(ctx context.Context, filter string) (all []scheduledSubject, last uint64, err error) {
+// subjects returns the subjects that a filter selects, the earliest due first.
+func (st *Store) subjects(ctx context.Context, filter string) (all []scheduledSubject, err error) {
 	info, err := st.Client.Info(ctx, st.Stream, jetstream.WithSubjectFilter(filter))
 	if err != nil {
-		return nil, 0, st.Client.Fail("listing held deliveries", err)
+		return nil, st.Client.Fail("listing held deliveries", err)
 	}
 	all = make([]scheduledSubject, 0, len(info.State.Subjects))
 	for name, count := range info.State.Subjects {
@@ -238,7 +235,7 @@ func (st *Store) subjects(ctx context.Context, filter string) (all []scheduledSu
 		}
 	}
 	slices.SortFunc(all, compareScheduled)
-	return all, info.State.LastSeq, nil
+	return all, nil
 }
 
 // compareScheduled orders subjects by their due times. A closed digest comes before the members of the next one.
@@ -268,7 +265,7 @@ func LaneKey(d *event.Delivery) string { return tokenOf(d.Channel) + tokenOf(d.R
 
 // Lanes returns the LaneKey of each of an integration's lanes that has scheduled deliveries. Keys may be repeated.
 func (st *Store) Lanes(ctx context.Context, integration string) (keys []string, err error) {
-	subjects, _, err := st.subjects(ctx, st.Filter(integration))
+	subjects, err := st.subjects(ctx, st.Filter(integration))
 	for _, s := range subjects {
 		if tokens := strings.Split(s.name, "."); len(tokens) == Tokens {
 			keys = append(keys, tokens[2]+tokens[4])
@@ -293,7 +290,7 @@ func (st *Store) Counts(ctx context.Context, integration string) (map[string]Cou
 		}
 		filter = st.Filter(integration)
 	}
-	subjects, _, err := st.subjects(ctx, filter)
+	subjects, err := st.subjects(ctx, filter)
 	counts := map[string]Count{}
 	for _, s := range subjects {
 		if tokens := strings.Split(s.name, "."); len(tokens) == Tokens {

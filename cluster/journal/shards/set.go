@@ -14,7 +14,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
-	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
 	"github.com/wedsync/wedsync/cluster/journal/internal/unread"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
@@ -31,7 +30,6 @@ type Config struct {
 	Jet     *jsclient.Client
 	Offsets *offsets.Store
 	Queue   *workqueue.Store
-	Space   *space.Manager
 	Syncer  *durability.Syncer
 	Cursors *unread.Cursors
 	Cache   *standalone.Cache // of a single node's new events; nil in a shared log

@@ -46,7 +46,7 @@ func (n *Node) openAlerts(context.Context) error {
 	ledger := alertLedger{n.buckets.config, incidentsKey}
 	n.incidents = incidents.New(incidents.Config{
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
-		Troubles: n.troubles, Filling: n.logHealth().filling, Backlog: n.Journal.Weddings().Backlog, Began: ledger.incidentsBegan,
+		Troubles: n.troubles, Filling: n.logHealth().filling, Backlog: n.Journal.Routing.Backlog, Began: ledger.incidentsBegan,
 		FindWeddings: n.System.Weddings().Find, Delays: n.System.Delays, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
 		Node: n.cfg.Node.Name, Writes: func() bool { return n.fitness.Status().ClusterWrites }, Unreviewed: n.System.Unreviewed,
 		Setup: n.Registry, Ignored: n.ignoredEvents,

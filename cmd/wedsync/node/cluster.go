@@ -24,12 +24,6 @@ import (
 // cluster.key.
 const clusterKeysFile = "cluster.keys"
 
-// membership lists the nodes, and assigns each shard to one of them.
-type membership interface {
-	cluster.Membership
-	Owner(shard int) string
-}
-
 // roles returns the configured roles as a bit set.
 func (c ClusterConfig) roles() (all cluster.Roles) {
 	for _, role := range c.Roles {
@@ -91,7 +85,7 @@ func (n *Node) reseal(ctx context.Context) error {
 type otherNodes struct {
 	*peers.Peers
 	journal *journal.Journal
-	members membership
+	members cluster.Membership
 	self    string
 }
 

@@ -11,7 +11,7 @@ import (
 // election decides which of the members does a job.
 type election struct {
 	self    string // this node's name
-	members membership
+	members cluster.Membership
 	journal *journal.Journal
 }
 

@@ -84,7 +84,7 @@ type Node struct {
 	fitness   *fitness.SelfCheck
 	judge     *fitness.Judge
 	rotation  *cluster.Rotation
-	members   membership
+	members   cluster.Membership
 	buckets   struct{ config, secrets, seen, answers *buckets.Bucket } // set by openJournal
 	proxies   []netip.Prefix                                           // the networks whose X-Forwarded-For header is trusted, on every kind of request
 	tracer    *tracing.Tracer                                          // nil if tracing is off

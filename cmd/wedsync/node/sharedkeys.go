@@ -92,11 +92,7 @@ func (s keyStore) write(ctx context.Context, keys sharedKeys, revision uint64) e
 	if err != nil {
 		return err
 	}
-	sealed, err := s.ring.Seal(sharedPurpose, plain)
-	if err != nil {
-		return err
-	}
-	_, err = s.bucket.Update(ctx, sharedKey, sealed, revision)
+	_, err = s.bucket.Update(ctx, sharedKey, s.ring.Seal(sharedPurpose, plain), revision)
 	return err
 }
 

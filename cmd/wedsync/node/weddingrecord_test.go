@@ -152,7 +152,7 @@ func (a agency) awaitBacklog() {
 	a.t.Helper()
 	testkit.Eventually(a.t, "an empty backlog", func() (progress.Backlog, bool) {
 		a.flush()
-		backlog, err := a.Journal.Weddings().Backlog(a.t.Context())
+		backlog, err := a.Journal.Routing.Backlog(a.t.Context())
 		return backlog, err == nil && len(backlog) == 0
 	})
 }
@@ -215,7 +215,7 @@ func TestUnappliedEventsRaiseAnIncident(t *testing.T) {
 	awaitIncidents("")
 
 	a.call("POST /api/weddings/u0/erase", "{}") // it removes the oldest event
-	a.must(store.AddToBacklog(t.Context(), progress.Span{From: gone, To: gone, Cause: progress.Missed}))
+	a.must(a.Journal.Routing.AddToBacklog(t.Context(), progress.Span{From: gone, To: gone, Cause: progress.Missed}))
 	awaitIncidents("dropped")
 }
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
 
 // agelessAssets is what the releases from 1.2 to 1.4 store in a cluster's marker in place of version 3.
@@ -16,7 +16,7 @@ const agelessAssets = 1
 // recreateStream replaces a stream from an earlier release whose configuration JetStream cannot update in place.
 func (ca *Catalog) recreateStream(ctx context.Context, c jetstream.StreamConfig, old *jetstream.StreamInfo) (jetstream.Stream, error) {
 	if old.State.Msgs > 0 {
-		return nil, fmt.Errorf("%w: an earlier release left %d pending deliveries in it; run that release until they are sent, or restore a backup of the log into an empty data folder", datadir.ErrForeign, old.State.Msgs)
+		return nil, fmt.Errorf("%w: an earlier release left %d pending deliveries in it; run that release until they are sent, or restore a backup of the log into an empty data folder", logerr.ErrForeign, old.State.Msgs)
 	}
 	if err := ca.Conns.JS.DeleteStream(ctx, c.Name); err != nil {
 		return nil, err

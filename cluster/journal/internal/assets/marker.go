@@ -50,7 +50,7 @@ func ParseMarker(path string, data []byte) (Marker, error) {
 	err := json.Unmarshal(data, &m)
 	unreadable := err != nil || m.Format < 1
 	if unreadable || m.Format <= layout.Format && !m.hasValidShards() {
-		return m, logerr.Store(path, fmt.Errorf("%w: its marker %q is not readable", datadir.ErrForeign, datadir.MarkerFile), "keep this directory, and restore a backup into a new one")
+		return m, logerr.Store(path, fmt.Errorf("%w: its marker %q is not readable", logerr.ErrForeign, datadir.MarkerFile), "keep this directory, and restore a backup into a new one")
 	}
 	return m, nil
 }
@@ -66,7 +66,7 @@ func (m Marker) check(path string, wanted Marker) error {
 	case m.Format > layout.Format:
 		return logerr.Store(path, fmt.Errorf("%w (format %d; this release reads up to %d)", logerr.ErrNewer, m.Format, layout.Format), "start the newer release")
 	case m.Mode != wanted.Mode:
-		return logerr.Store(path, fmt.Errorf("%w: it is a %q store but was opened as %q", datadir.ErrForeign, m.Mode, wanted.Mode), "start the node as before, which loses nothing, or move the data with a backup (see docs/operate/backup.md)")
+		return logerr.Store(path, fmt.Errorf("%w: it is a %q store but was opened as %q", logerr.ErrForeign, m.Mode, wanted.Mode), "start the node as before, which loses nothing, or move the data with a backup (see docs/operate/backup.md)")
 	case m.Shards != wanted.Shards && m.Shards != 0 && wanted.Shards != 0:
 		return &logerr.ShardCountError{Path: path, Stored: m.Shards, Wanted: wanted.Shards}
 	case m.Restoring && !wanted.Restoring:
@@ -229,7 +229,7 @@ func SingleNodeMarker(dir, ifClustered string) (Marker, error) {
 	}
 	m, err := ParseMarker(dir, data)
 	if err == nil && m.Mode != layout.Standalone {
-		err = logerr.Store(dir, fmt.Errorf("%w: it is one replica of a clustered log", datadir.ErrForeign), ifClustered)
+		err = logerr.Store(dir, fmt.Errorf("%w: it is one replica of a clustered log", logerr.ErrForeign), ifClustered)
 	}
 	return m, err
 }

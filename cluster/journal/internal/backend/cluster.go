@@ -152,12 +152,7 @@ func (b *Cluster) Replicas(ctx context.Context) ([]nodehealth.CoreNode, error) {
 	if b.Watchdog.CutOff(b.Node) {
 		return nil, nodehealth.ErrSteppedAside
 	}
-	list, err := b.admin.List(ctx)
-	var nodes []nodehealth.CoreNode
-	for _, n := range list {
-		nodes = append(nodes, nodehealth.CoreNode(n))
-	}
-	return nodes, err
+	return b.admin.List(ctx)
 }
 
 // Vitals implements Cores.

@@ -13,7 +13,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal/bus"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
@@ -199,7 +198,7 @@ type unsuitableError struct {
 func (e unsuitableError) Error() string { return e.text }
 
 func (e unsuitableError) Unwrap() []error {
-	kinds := []error{datadir.ErrForeign}
+	kinds := []error{logerr.ErrForeign}
 	for _, p := range e.problems {
 		if p.Kind != nil {
 			kinds = append(kinds, p.Kind)

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 // A returning node catches up on each stream separately, and the event log is not the slowest. Until it has finished, the
@@ -43,7 +45,7 @@ func (a *Admin) lastLags([]byte) any {
 }
 
 // addLags marks the nodes that are far behind in any of the leader's streams.
-func (a *Admin) addLags(ctx context.Context, nodes []Node, leader string) {
+func (a *Admin) addLags(ctx context.Context, nodes []nodehealth.CoreNode, leader string) {
 	var lags map[string]uint64
 	_ = ask(ctx, a.Client.Query, lagsTimeout, lagsSubject+peerID(leader), "", &lags) // without a response, the lags stay unknown
 	for i, n := range nodes {

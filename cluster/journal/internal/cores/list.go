@@ -11,35 +11,25 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
-)
 
-// Node is the replication state of one core node; see nodehealth.CoreNode. Edge nodes receive it as JSON.
-type Node struct {
-	Name    string        `json:"name"`
-	Copy    bool          `json:"copy"`
-	Leader  bool          `json:"leader"`
-	Online  bool          `json:"online"`
-	Current bool          `json:"current"`
-	Lag     uint64        `json:"lag"`
-	Active  time.Duration `json:"active"`
-	Partial bool          `json:"partial,omitempty"`
-}
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
+)
 
 // List returns the state of the core nodes, sorted by name. If the log is unavailable, it returns this node's own
 // knowledge along with the error.
-func (a *Admin) List(ctx context.Context) ([]Node, error) {
+func (a *Admin) List(ctx context.Context) ([]nodehealth.CoreNode, error) {
 	info, err := a.Client.Streams[a.Client.Main].Info(ctx)
 	if err != nil {
 		known, _ := a.members(ctx)
 		return known, a.Fail("listing the core nodes", err)
 	}
-	var nodes []Node
+	var nodes []nodehealth.CoreNode
 	if c := info.Cluster; c != nil {
 		if c.Leader != "" {
-			nodes = append(nodes, Node{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
+			nodes = append(nodes, nodehealth.CoreNode{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
 		}
 		for _, r := range c.Replicas {
-			nodes = append(nodes, Node{Name: r.Name, Copy: true, Online: !r.Offline, Current: r.Current, Lag: r.Lag, Active: r.Active})
+			nodes = append(nodes, nodehealth.CoreNode{Name: r.Name, Copy: true, Online: !r.Offline, Current: r.Current, Lag: r.Lag, Active: r.Active})
 		}
 		a.addLags(ctx, nodes, c.Leader)
 	}
@@ -48,7 +38,7 @@ func (a *Admin) List(ctx context.Context) ([]Node, error) {
 		return nil, a.Fail("listing the core nodes", err)
 	}
 	for _, p := range members {
-		i := slices.IndexFunc(nodes, func(other Node) bool { return other.Name == p.Name })
+		i := slices.IndexFunc(nodes, func(other nodehealth.CoreNode) bool { return other.Name == p.Name })
 		switch {
 		case i < 0:
 			nodes = append(nodes, p)
@@ -59,7 +49,7 @@ func (a *Admin) List(ctx context.Context) ([]Node, error) {
 	if err := a.restoreNames(ctx, nodes); err != nil {
 		return nil, a.Fail("looking up the names of the core nodes", err)
 	}
-	slices.SortFunc(nodes, func(a, b Node) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(nodes, func(a, b nodehealth.CoreNode) int { return cmp.Compare(a.Name, b.Name) })
 	return nodes, nil
 }
 
@@ -71,11 +61,11 @@ const listTimeout = 2 * time.Second
 
 // members returns the members of the JetStream meta group, including those without a replica of the event log. On
 // an edge node it returns nil if no core node handles coresSubject.
-func (a *Admin) members(ctx context.Context) ([]Node, error) {
+func (a *Admin) members(ctx context.Context) ([]nodehealth.CoreNode, error) {
 	if a.Server != nil {
 		select { // the server does not respond while its disk stalls
 		case r := <-a.listing.DoChan("", func() (any, error) { return a.allCores(), nil }):
-			nodes, _ := r.Val.([]Node)
+			nodes, _ := r.Val.([]nodehealth.CoreNode)
 			return slices.Clone(nodes), nil
 		case <-time.After(listTimeout):
 			return nil, context.DeadlineExceeded
@@ -91,8 +81,8 @@ func (a *Admin) members(ctx context.Context) ([]Node, error) {
 	return decodeCores(m.Data)
 }
 
-func decodeCores(data []byte) ([]Node, error) {
-	var nodes []Node
+func decodeCores(data []byte) ([]nodehealth.CoreNode, error) {
+	var nodes []nodehealth.CoreNode
 	if err := json.Unmarshal(data, &nodes); err != nil {
 		return nil, fmt.Errorf("decoding the list of core nodes: %w", err)
 	}
@@ -101,10 +91,10 @@ func decodeCores(data []byte) ([]Node, error) {
 
 // allCores is like ownCores, but includes this node unless it was removed, and marks the nodes that store any stream as
 // Partial.
-func (a *Admin) allCores() []Node {
+func (a *Admin) allCores() []nodehealth.CoreNode {
 	nodes := a.ownCores()
-	if nodes != nil && !a.removed() && !slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == a.Node }) {
-		nodes = append(nodes, Node{Name: a.Node, Online: true})
+	if nodes != nil && !a.removed() && !slices.ContainsFunc(nodes, func(n nodehealth.CoreNode) bool { return n.Name == a.Node }) {
+		nodes = append(nodes, nodehealth.CoreNode{Name: a.Node, Online: true})
 	}
 	if s := a.lastCheck.Load(); s != nil {
 		for i := range nodes {
@@ -117,15 +107,15 @@ func (a *Admin) allCores() []Node {
 // ownCores returns the other core nodes known to the local server, or nil if its JetStream has stopped. A node
 // counts as online only while there is a route to it, because the server can report a dead node as online for minutes
 // (nats-server 2.15.2).
-func (a *Admin) ownCores() []Node {
+func (a *Admin) ownCores() []nodehealth.CoreNode {
 	info, err := a.Server.Jsz(&server.JSzOptions{})
 	if err != nil || info.Meta == nil {
 		return nil
 	}
 	connected := a.connectedCores()
-	nodes := make([]Node, len(info.Meta.Replicas))
+	nodes := make([]nodehealth.CoreNode, len(info.Meta.Replicas))
 	for i, r := range info.Meta.Replicas {
-		nodes[i] = Node{Name: r.Name, Online: !r.Offline && connected[r.Name], Active: r.Active}
+		nodes[i] = nodehealth.CoreNode{Name: r.Name, Online: !r.Offline && connected[r.Name], Active: r.Active}
 	}
 	return nodes
 }

@@ -15,6 +15,8 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -40,8 +42,8 @@ func peerID(name string) string {
 }
 
 // restoreNames replaces placeholders with the nodes' names.
-func (a *Admin) restoreNames(ctx context.Context, nodes []Node) error {
-	if !slices.ContainsFunc(nodes, func(n Node) bool { return strings.Contains(n.Name, unnamed) }) {
+func (a *Admin) restoreNames(ctx context.Context, nodes []nodehealth.CoreNode) error {
+	if !slices.ContainsFunc(nodes, func(n nodehealth.CoreNode) bool { return strings.Contains(n.Name, unnamed) }) {
 		return nil
 	}
 	s, err := a.JS.Stream(ctx, a.LeaseStream)
@@ -54,7 +56,7 @@ func (a *Admin) restoreNames(ctx context.Context, nodes []Node) error {
 	}
 	for subject := range info.State.Subjects {
 		name := strings.TrimPrefix(subject, a.SessionPrefix)
-		if i := slices.IndexFunc(nodes, func(n Node) bool { return peerID(n.Name) == peerID(name) }); i >= 0 {
+		if i := slices.IndexFunc(nodes, func(n nodehealth.CoreNode) bool { return peerID(n.Name) == peerID(name) }); i >= 0 {
 			nodes[i].Name = name
 		}
 	}
@@ -91,7 +93,7 @@ const (
 // for as long as it leads (nats-server 2.15.3), so the last attempt goes to a new leader.
 func (a *Admin) removeMember(ctx context.Context, nc *nats.Conn, name string) error {
 	request := server.JSApiMetaServerRemoveRequest{Server: name, Peer: peerID(name)}
-	wasMember := slices.ContainsFunc(a.allCores(), func(n Node) bool { return peerID(n.Name) == request.Peer })
+	wasMember := slices.ContainsFunc(a.allCores(), func(n nodehealth.CoreNode) bool { return peerID(n.Name) == request.Peer })
 	for attempt := 1; ; attempt++ {
 		err := jsclient.Call(ctx, nc, server.JSApiRemoveServer, request, new(struct{}))
 		if attempt > 1 && wasMember && refusedWith(err, server.JSClusterServerNotMemberErr) {
@@ -110,8 +112,7 @@ func (a *Admin) removeMember(ctx context.Context, nc *nats.Conn, name string) er
 }
 
 func refusedWith(err error, code server.ErrorIdentifier) bool {
-	refusal, ok := errors.AsType[*jetstream.APIError](err)
-	return ok && refusal.ErrorCode == jetstream.ErrorCode(code)
+	return logerr.HasCode(err, jetstream.ErrorCode(code))
 }
 
 // removeSubject is the subject on which an edge node, which lacks the permission itself, asks a core node to

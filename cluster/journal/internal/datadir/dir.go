@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
 
 // The files in the directory.
@@ -19,24 +21,6 @@ const (
 	lockFile   = "wedsync.lock" // locked while a process uses the store; contains its pid, and then the note
 	LogDir     = "log"          // JetStream's data
 )
-
-// Sentinel errors, which package journal exports.
-var (
-	ErrLocked  = errors.New("the store is in use by another process")
-	ErrForeign = errors.New("the data is incompatible or damaged")
-)
-
-// Error reports why a directory cannot be used, and how to fix it.
-type Error struct {
-	Path string
-	Err  error
-	Do   string
-}
-
-func (e *Error) Error() string { return fmt.Sprintf("%s: %v; %s", e.Path, e.Err, e.Do) }
-
-// Unwrap returns Err.
-func (e *Error) Unwrap() error { return e.Err }
 
 // Dir is an embedded store's directory, locked for this process.
 type Dir struct {
@@ -51,7 +35,7 @@ func Open(dir string) (*Dir, error) {
 		return nil, err
 	}
 	if err := os.MkdirAll(path, 0o750); err != nil {
-		return nil, &Error{path, err, "check that the path is correct and that this user can write there"}
+		return nil, logerr.Store(path, err, "check that the path is correct and that this user can write there")
 	}
 	if err := refuseForeign(path); err != nil {
 		return nil, err
@@ -71,12 +55,12 @@ func refuseForeign(path string) error {
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
-		return &Error{path, err, "check that this user can read it"}
+		return logerr.Store(path, err, "check that this user can read it")
 	}
 	for _, e := range entries {
 		name := e.Name()
 		if name != lockFile && name != "lost+found" && !strings.HasPrefix(name, MarkerFile+".") {
-			return &Error{path, fmt.Errorf("%w: the directory contains %q but no %s", ErrForeign, name, MarkerFile), "use an empty directory, or the directory of an existing log"}
+			return logerr.Store(path, fmt.Errorf("%w: the directory contains %q but no %s", logerr.ErrForeign, name, MarkerFile), "use an empty directory, or the directory of an existing log")
 		}
 	}
 	return nil
@@ -158,7 +142,7 @@ func lockDirectory(path string) (*os.File, error) {
 	name := filepath.Join(path, lockFile)
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600) // #nosec G304 -- the operator chooses the directory
 	if err != nil {
-		return nil, &Error{path, err, "check that this user can write there"}
+		return nil, logerr.Store(path, err, "check that this user can write there")
 	}
 	taken, err := tryLock(f)
 	if err == nil && !taken {
@@ -172,9 +156,9 @@ func lockDirectory(path string) (*os.File, error) {
 	}
 	defer func() { _ = f.Close() }()
 	if !taken {
-		return nil, &Error{path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system"}
+		return nil, logerr.Store(path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system")
 	}
-	return nil, &Error{path, fmt.Errorf("%w (pid %s)", ErrLocked, holderPID(f)), "stop that process, or use another directory"}
+	return nil, logerr.Store(path, fmt.Errorf("%w (pid %s)", logerr.ErrLocked, holderPID(f)), "stop that process, or use another directory")
 }
 
 func holderPID(f *os.File) string {

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -156,8 +157,7 @@ const codeNotAvailable jetstream.ErrorCode = 10008
 
 // leaderless reports whether a response says that the cluster has no meta leader.
 func leaderless(answer []byte) bool {
-	api, ok := errors.AsType[*jetstream.APIError](DecodeResponse(answer, new(struct{})))
-	return ok && api.ErrorCode == codeNotAvailable
+	return logerr.HasCode(DecodeResponse(answer, new(struct{})), codeNotAvailable)
 }
 
 // DecodeResponse returns the error in a JetStream API response. If there is none, it decodes the response into v.

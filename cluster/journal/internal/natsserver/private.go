@@ -1,6 +1,7 @@
 package natsserver
 
 import (
+	"fmt"
 	"reflect"
 	"sync"
 
@@ -45,4 +46,11 @@ func fieldOf[T any](v reflect.Value, name string) *T {
 // expose returns a pointer through which an unexported value can be changed, and its methods called.
 func expose(v reflect.Value) reflect.Value {
 	return reflect.NewAt(v.Type(), v.Addr().UnsafePointer()) // #nosec G103 -- its own type
+}
+
+// recoverAs turns the panic about a moved or changed field into an error. It must be deferred.
+func recoverAs(err *error, doing string) {
+	if r := recover(); r != nil {
+		*err = fmt.Errorf("%s: %v", doing, r)
+	}
 }

@@ -1,7 +1,6 @@
 package natsserver
 
 import (
-	"fmt"
 	"maps"
 	"reflect"
 	"sync"
@@ -13,11 +12,7 @@ import (
 // RaftGroups returns this server's members of all Raft groups, including the meta group, by the group's name. If a
 // later release of nats-server moves the fields, it returns an error.
 func RaftGroups(srv *server.Server) (groups map[string]server.RaftNode, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("listing the Raft groups: %v", r)
-		}
-	}()
+	defer recoverAs(&err, "listing the Raft groups")
 	v := reflect.ValueOf(srv).Elem()
 	mu := fieldOf[sync.RWMutex](v, "rnMu")
 	mu.RLock()
@@ -31,11 +26,7 @@ func RaftGroups(srv *server.Server) (groups map[string]server.RaftNode, err erro
 // RaftNode.Campaign would wait for up to 0.8 s first. RaftNode.CampaignImmediately must never be used, because it
 // counts the votes of empty replicas.
 func ExpireElectionTimer(member server.RaftNode) (err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("starting an election: %v", r)
-		}
-	}()
+	defer recoverAs(&err, "starting an election")
 	v := reflect.ValueOf(member).Elem()
 	mu := fieldOf[sync.RWMutex](v, "RWMutex")
 	mu.Lock()

@@ -1,7 +1,6 @@
 package natsserver
 
 import (
-	"fmt"
 	"reflect"
 	"time"
 
@@ -23,11 +22,7 @@ const (
 // nats-server 2.15 has no exported way to pass it, so this function sets them by reflection. If a later release moves
 // the fields, it returns an error and the stream keeps working with the defaults.
 func TuneForRandomAccess(srv *server.Server, stream string) (err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("tuning stream %s: %v", stream, r)
-		}
-	}()
+	defer recoverAs(&err, "tuning stream "+stream)
 	locked(storeOf(srv, stream), func(v reflect.Value) {
 		config := fieldOf[server.FileStoreConfig](v, "fcfg")
 		if config.CacheExpire == shortCache {

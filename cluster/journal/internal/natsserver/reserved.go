@@ -1,7 +1,6 @@
 package natsserver
 
 import (
-	"fmt"
 	"reflect"
 	"sync"
 	"time"
@@ -19,11 +18,7 @@ import (
 //
 // A new leader has applied all earlier terms, so their remaining reservations can no longer become messages.
 func ReleaseIDs(srv *server.Server, stream string, elected time.Time) (released int, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("releasing the message IDs of stream %s: %v", stream, r)
-		}
-	}()
+	defer recoverAs(&err, "releasing the message IDs of stream "+stream)
 	withIDs(srv, stream, func(ids reflect.Value) {
 		seq, _ := ids.Type().Elem().Elem().FieldByName("seq")
 		for iter := ids.MapRange(); iter.Next(); {

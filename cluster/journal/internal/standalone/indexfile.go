@@ -15,8 +15,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
 
 // IndexFile is the name of the saved index in the data directory. At 1,000 events a second, rebuilding the index
@@ -114,7 +114,7 @@ func readIndex(name, epoch string, end uint64) (minutes []minute, upTo uint64, e
 		return nil, 0, err
 	}
 	if head.Epoch != epoch || head.UpTo > end {
-		return nil, 0, fmt.Errorf("%w: the file belongs to a log with epoch %s and at least %d events, but this log has epoch %s and %d events", datadir.ErrForeign, head.Epoch, head.UpTo, epoch, end)
+		return nil, 0, fmt.Errorf("%w: the file belongs to a log with epoch %s and at least %d events, but this log has epoch %s and %d events", logerr.ErrForeign, head.Epoch, head.UpTo, epoch, end)
 	}
 	for {
 		var m minute

@@ -82,7 +82,7 @@ func (analyticsStatusCmd) Run(ctx context.Context, cfg node.Config, p cli.Printe
 // withStore opens the configured ClickHouse, calls do with it, and closes it.
 func withStore(ctx context.Context, cfg node.Config, do func(*analytics.Store) error) error {
 	return withClickHouse(ctx, cfg, false, func(at clickHouse) error {
-		store, err := analytics.Open(ctx, at.writer, analytics.OnCluster(at.cluster))
+		store, err := analytics.Open(at.writer, at.cluster)
 		if err != nil {
 			return fmt.Errorf("clickhouse: %w", err)
 		}

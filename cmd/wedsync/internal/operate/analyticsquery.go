@@ -65,7 +65,7 @@ func (c analyticsQueryCmd) Run(ctx context.Context, cfg node.Config, p cli.Print
 		if at.embedded {
 			dsn += "&max_execution_time=3600" // the most that its analyst may choose; the default would cut --timeout short
 		}
-		store, err := analytics.Open(ctx, dsn)
+		store, err := analytics.Open(dsn, "")
 		if err != nil {
 			return err
 		}
