@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Sentinel errors, which package journal repeats beside the others.
+// Sentinel errors, for use with errors.Is.
 var (
 	ErrLocked    = errors.New("the store is in use by another process")
 	ErrForeign   = errors.New("the data is incompatible or damaged")
@@ -20,7 +20,9 @@ var (
 	ErrRestoring = errors.New("a restore into the log is in progress or was interrupted")
 	ErrExternal  = errors.New("the log is stored on external NATS servers")
 	ErrNotEmpty  = errors.New("a log already exists")
-	ErrStopped   = errors.New("the log has stopped after an error of its disk")
+
+	// ErrStopped means that the embedded log has shut itself down. It does not recover until it is opened again.
+	ErrStopped = errors.New("the log has stopped after an error of its disk")
 )
 
 // StoreError reports which store could not be opened, why, and how to fix it. Err is or wraps one of this package's sentinel
