@@ -141,11 +141,7 @@ type writer struct {
 	quiet    bool // the cause has already been logged
 }
 
-var (
-	_ problem.Observer = (*writer)(nil)
-	_ http.Hijacker    = (*writer)(nil)
-	_ http.Flusher     = (*writer)(nil)
-)
+var _ problem.Observer = (*writer)(nil)
 
 func (w *writer) WriteHeader(status int) {
 	if w.status != 0 || status < 200 {

@@ -40,20 +40,22 @@ type Server struct {
 // descriptive error. Above that, net/http sends a bare 431 and closes the connection.
 const headerSlack = 4
 
-// New returns a server that is not listening yet. It fails if the configuration is invalid.
-func New(cfg Config) (*Server, error) {
+const (
+	readHeaderTimeout = 10 * time.Second
+	readTimeout       = 30 * time.Second // for a whole request
+	writeTimeout      = time.Minute      // for a whole response
+	idleTimeout       = 2 * time.Minute  // between requests
+)
+
+// New returns a server that is not listening yet.
+func New(cfg Config) *Server {
 	cfg = cfg.WithDefaults()
-	if err := cfg.Validate(); err != nil {
-		return nil, err
-	}
 	mux := http.NewServeMux()
 	s := &Server{
 		cfg: cfg, mux: mux, idPrefix: rand.Text()[:10] + "-", done: make(chan struct{}),
 		refused: cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
 	}
-	if err := s.registerMetrics(); err != nil {
-		return nil, fmt.Errorf("edge: metrics: %w", err)
-	}
+	s.registerMetrics()
 	mux.HandleFunc("GET /healthz", healthz)
 	mux.HandleFunc("GET /readyz", s.readyz)
 	if cfg.Gatherer != nil {
@@ -67,14 +69,14 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.http = &http.Server{
 		Handler:           http.HandlerFunc(s.guard),
-		ReadHeaderTimeout: cfg.ReadHeaderTimeout, ReadTimeout: cfg.ReadTimeout,
-		WriteTimeout: cfg.WriteTimeout, IdleTimeout: cfg.IdleTimeout,
+		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout,
+		WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: headerSlack * cfg.MaxHeaderBytes,
 		ConnContext:    markExcess,
 		ConnState:      s.connState,
 		ErrorLog:       stdlog.New(httpLog{cfg.Logger}, "", 0),
 	}
-	return s, nil
+	return s
 }
 
 // Start listens and serves in the background. It returns the actual address, which is useful with port 0. It

@@ -45,10 +45,7 @@ func (l *logs) String() string {
 func start(t *testing.T, cfg edge.Config) (*edge.Server, string) {
 	t.Helper()
 	cfg.Addr = "127.0.0.1:0"
-	s, err := edge.New(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := edge.New(cfg)
 	addr, err := s.Start(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -432,37 +429,14 @@ func TestHeadersAreBounded(t *testing.T) {
 	}
 }
 
-func TestConfig(t *testing.T) {
+func TestIsPublic(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
-		cfg  edge.Config
-		says string
-	}{
-		{edge.Config{}, ""},
-		{edge.Config{Addr: "localhost:0"}, ""},
-		{edge.Config{Addr: "[::1]:0"}, ""},
-		{edge.Config{Addr: "0.0.0.0:0", AllowPublic: true}, ""},
-		{edge.Config{Addr: ":8080"}, "reachable from other machines"},
-		{edge.Config{Addr: "0.0.0.0:8080"}, "reachable from other machines"},
-		{edge.Config{Addr: "192.0.2.1:8080"}, "192.0.2.1:8080"},
-		{edge.Config{Addr: "wedsync.example:8080"}, "reachable from other machines"},
-		{edge.Config{Addr: "8080"}, "127.0.0.1:8080"},
-		{edge.Config{MaxConns: -1}, "MaxConns"},
-		{edge.Config{Checks: []edge.Check{{Name: "x"}}}, "Checks[0]"},
+	for host, want := range map[string]bool{
+		"127.0.0.1": false, "localhost": false, "::1": false,
+		"": true, "0.0.0.0": true, "192.0.2.1": true, "wedsync.example": true,
 	} {
-		_, err := edge.New(c.cfg)
-		if (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%+v: %v", c.cfg, err)
+		if got := edge.IsPublic(host); got != want {
+			t.Errorf("IsPublic(%q) = %t", host, got)
 		}
-	}
-	if _, err := edge.New(edge.Config{Addr: ":1"}); !errors.Is(err, edge.ErrPublic) {
-		t.Errorf("got %v", err)
-	}
-	reg := prometheus.NewRegistry()
-	if _, err := edge.New(edge.Config{Metrics: reg}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := edge.New(edge.Config{Metrics: reg}); err == nil {
-		t.Error("metrics registered twice")
 	}
 }

@@ -29,10 +29,7 @@ func TestShutdown(t *testing.T) {
 			_, _ = io.WriteString(w, "done")
 		})
 	}
-	s, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{mount}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{mount}})
 	addr, err := s.Start(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -169,10 +166,7 @@ func TestIdleConnectionsAreNotWaitedFor(t *testing.T) {
 
 func TestShutdownBeforeStart(t *testing.T) {
 	t.Parallel()
-	s, err := edge.New(edge.Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := edge.New(edge.Config{})
 	if err := s.Shutdown(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -191,10 +185,7 @@ func TestStartFailsIfPortIsInUse(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	s, err := edge.New(edge.Config{Addr: l.Addr().String()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := edge.New(edge.Config{Addr: l.Addr().String()})
 	if _, err := s.Start(t.Context()); err == nil || !strings.Contains(err.Error(), l.Addr().String()) {
 		t.Errorf("got %v", err)
 	}

@@ -13,14 +13,13 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/cluster/stream"
-	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 // Errors that callers can check with errors.Is.
@@ -42,8 +41,6 @@ type Bucket interface {
 	Delete(ctx context.Context, key string) error
 	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
 }
-
-var _ Bucket = (*buckets.Bucket)(nil)
 
 const recordPrefix = "key."
 
@@ -84,23 +81,14 @@ type Keyring struct {
 
 // Open loads the keys and watches for changes until Close. ctx limits only the initial load.
 func Open(ctx context.Context, cfg Config) (*Keyring, error) {
-	if cfg.Bucket == nil {
-		return nil, errors.New("access: Config.Bucket is missing")
-	}
-	if slices.ContainsFunc(cfg.Configured, func(c Configured) bool { return c.caller == nil }) {
-		return nil, errors.New("access: Config.Configured has a zero value; use NewConfigured")
-	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
 	r := &Keyring{cfg: cfg}
 	r.replica = replica[*cachedKey]{bucket: cfg.Bucket, prefix: recordPrefix, decode: r.read, absorb: applyUse}
-	r.droppedUses = prometheus.NewCounter(prometheus.CounterOpts{
+	r.droppedUses = promauto.With(cfg.Metrics).NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_api_key_uses_unnoted_total", Help: "API key uses that were not recorded because the log was slow or unavailable. The key's last-used time may be out of date.",
 	})
-	if err := metric.Register(cfg.Metrics, r.droppedUses); err != nil {
-		return nil, fmt.Errorf("access: metrics: %w", err)
-	}
 	if err := r.open(ctx, cfg.Nodes, "keys", cfg.Jobs, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load API keys: %w", err)
 	}

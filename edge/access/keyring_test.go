@@ -127,12 +127,6 @@ func TestClosing(t *testing.T) {
 	if _, err := access.Open(ended, access.Config{Bucket: silent{l}, Logger: zerolog.Nop()}); !errors.Is(err, context.Canceled) {
 		t.Errorf("opened in no time: %v", err)
 	}
-	if _, err := access.Open(t.Context(), access.Config{}); err == nil {
-		t.Error("opened without a bucket")
-	}
-	if _, err := access.Open(t.Context(), access.Config{Bucket: l, Configured: []access.Configured{{}}}); err == nil {
-		t.Error("opened with the zero key")
-	}
 	for name, secret := range map[string]string{"": adminText, "a b": adminText, strings.Repeat("x", 65): adminText, "short": adminText[:19]} {
 		if _, err := access.NewConfigured(name, event.SecretOf(secret)); err == nil || strings.Contains(err.Error(), adminText[:19]) {
 			t.Errorf("key %q: %v", name, err)

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
@@ -44,9 +43,6 @@ type revocation struct {
 
 // OpenRevocations loads the revocations and watches for changes until Close. ctx limits only the initial load.
 func OpenRevocations(ctx context.Context, cfg RevocationConfig) (*Revocations, error) {
-	if cfg.Bucket == nil {
-		return nil, errors.New("access: RevocationConfig.Bucket is missing")
-	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}

@@ -78,9 +78,6 @@ func readSession(_ string, v stream.Value, _ session) (session, bool) {
 
 // OpenSessions loads the sessions and watches for changes until Close. ctx limits only the initial load.
 func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
-	if cfg.Bucket == nil || cfg.Keys == nil {
-		return nil, errors.New("access: SessionConfig.Bucket or Keys is missing")
-	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}

@@ -156,9 +156,6 @@ func TestUnreadableSessionsAreRejected(t *testing.T) {
 
 func TestSessionsNeedALog(t *testing.T) {
 	t.Parallel()
-	if _, err := access.OpenSessions(t.Context(), access.SessionConfig{}); err == nil {
-		t.Error("without a bucket they open")
-	}
 	l := openLog(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()

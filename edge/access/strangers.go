@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/wedsync/wedsync/edge/internal/metric"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -36,17 +36,19 @@ type Strangers struct {
 
 // NewStrangers returns a limiter that uses source to find each request's address (see [Source]). It registers
 // its metrics with reg, unless reg is nil.
-func NewStrangers(source func(*http.Request) netip.Addr, reg prometheus.Registerer) (*Strangers, error) {
-	s := &Strangers{source: source, each: map[netip.Addr]int{}, refused: prometheus.NewCounter(prometheus.CounterOpts{
+func NewStrangers(source func(*http.Request) netip.Addr, reg prometheus.Registerer) *Strangers {
+	auto := promauto.With(reg)
+	s := &Strangers{source: source, each: map[netip.Addr]int{}, refused: auto.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_strangers_refused_total", Help: "Requests and connections rejected because too much data was buffered for unauthenticated senders.",
 	})}
-	return s, metric.Register(reg, s.refused, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_strangers_bytes", Help: "Bytes buffered for senders that have not yet presented a key, token or signature.",
 	}, func() float64 {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return float64(s.used)
-	}))
+	})
+	return s
 }
 
 // Receive wraps the request's body so that the bytes read count toward the limit until [Stranger.Known] is called.

@@ -19,10 +19,7 @@ import (
 func TestUnauthenticatedSendersShareALimit(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
-	all, err := access.NewStrangers(access.Source(nil), reg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	all := access.NewStrangers(access.Source(nil), reg)
 	const mib = 1 << 20
 	arrive := func(from, body string) (*http.Request, *access.Stranger) {
 		r := httptest.NewRequest(http.MethodPost, "/", strings.NewReader(body))
@@ -43,7 +40,7 @@ func TestUnauthenticatedSendersShareALimit(t *testing.T) {
 		strangers = append(strangers, s)
 	}
 	r, late := arrive("192.0.2.5", "hello")
-	_, err = io.ReadAll(r.Body)
+	_, err := io.ReadAll(r.Body)
 	if p := problem.Of(err); p.Code != problem.StrangersLimited || p.Status != 503 || p.GetHeaders().Get("Retry-After") == "" {
 		t.Errorf("beyond the bound: %+v", p)
 	}

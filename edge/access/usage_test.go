@@ -120,9 +120,6 @@ func TestUseDoesNotWaitForTheLog(t *testing.T) {
 	}
 	close(goOn)
 	testkit.Eventually(t, "the queued uses to be dropped", func() (float64, bool) { n := unnoted(t, reg); return n, n > 250 })
-	if _, err := access.Open(t.Context(), access.Config{Bucket: l, Metrics: reg}); err == nil {
-		t.Error("opened with metrics that are there already")
-	}
 }
 
 func unnoted(t *testing.T, reg *prometheus.Registry) float64 {

@@ -162,10 +162,8 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 		c(&cfg)
 	}
 	a := apitest.New(cfg)
-	n.admin, err = admin.New(admin.Config{API: a, Sessions: sessions, People: n.people, Node: "n1", Version: "1.2.3", Logger: zerolog.Nop()})
-	must(t, err)
-	srv, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{a.Mount, n.admin.Mount, clients.Mount}, WebSocket: clients, Logger: zerolog.Nop()})
-	must(t, err)
+	n.admin = admin.New(admin.Config{API: a, Sessions: sessions, People: n.people, Node: "n1", Version: "1.2.3", Logger: zerolog.Nop()})
+	srv := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{a.Mount, n.admin.Mount, clients.Mount}, WebSocket: clients, Logger: zerolog.Nop()})
 	addr, err := srv.Start(t.Context())
 	must(t, err)
 	t.Cleanup(func() {

@@ -10,7 +10,7 @@ import (
 // routesOf returns the patterns of the pages, and of all routes that need a session. It uses reflection because only
 // tests need the list.
 func routesOf(a *admin.Admin) (pages, all []string) {
-	site := reflect.ValueOf(a).Elem().FieldByName("server").Elem().FieldByName("router")
+	site := reflect.ValueOf(a.Server).Elem().FieldByName("router")
 	for _, page := range site.FieldByName("pages").Seq2() {
 		pages = append(pages, "GET "+page.Elem().FieldByName("Path").String())
 	}

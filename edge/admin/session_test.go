@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/admin"
 )
 
 func TestSignInRequiresValidKey(t *testing.T) {
@@ -253,12 +252,5 @@ func TestScopesLimitWhatIsShown(t *testing.T) {
 	}
 	if got := n.audited(); !strings.Contains(got, "access.refuse scope_missing") {
 		t.Errorf("audited: %s", got)
-	}
-}
-
-func TestNewRejectsIncompleteConfig(t *testing.T) {
-	t.Parallel()
-	if _, err := admin.New(admin.Config{}); err == nil {
-		t.Error("New accepted an empty Config")
 	}
 }

@@ -438,8 +438,7 @@ func start(tb testing.TB, change func(*api.Config)) *node {
 		cfg.Contacts = contacts.New(n.registry, cfg.Weddings)
 	}
 	n.api = apitest.New(cfg)
-	srv, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{n.api.Mount}, Logger: zerolog.New(zerolog.SyncWriter(n.out))})
-	must(tb, err)
+	srv := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{n.api.Mount}, Logger: zerolog.New(zerolog.SyncWriter(n.out))})
 	addr, err := srv.Start(tb.Context())
 	must(tb, err)
 	tb.Cleanup(func() { must(tb, srv.Shutdown(context.Background())) })

@@ -19,21 +19,12 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Bucket is the log's "config" bucket. [*buckets.Bucket] implements it.
-type Bucket interface {
-	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
-	Delete(ctx context.Context, key string) error
-	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
-}
-
-var _ Bucket = (*buckets.Bucket)(nil)
-
 // ErrUnknown means that there is no such type.
 var ErrUnknown = errors.New("there is no such event type")
 
 // Catalogue contains the built-in and custom event types. It is safe for concurrent use.
 type Catalogue struct {
-	bucket  Bucket
+	bucket  *buckets.Bucket
 	log     zerolog.Logger
 	builtIn map[string]Type
 	cancel  context.CancelFunc
@@ -56,7 +47,7 @@ func BuiltIn() *Catalogue {
 
 // Open loads the custom types and watches for changes until Close. ctx limits only the initial load. jobs, which may be nil,
 // restarts the watch after a panic.
-func Open(ctx context.Context, bucket Bucket, jobs *job.Supervisor, log zerolog.Logger) (*Catalogue, error) {
+func Open(ctx context.Context, bucket *buckets.Bucket, jobs *job.Supervisor, log zerolog.Logger) (*Catalogue, error) {
 	c := BuiltIn()
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	c.bucket, c.log, c.cancel = bucket, log, cancel

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -33,7 +32,6 @@ type Config struct {
 	Log     Appender              // required
 	Now     func() time.Time      // default time.Now
 	Metrics prometheus.Registerer // optional
-	Limits  Limits                // zero fields take their defaults
 	Tracer  *tracing.Tracer       // nil disables tracing
 	// PerSecond is each sender's rate limit in events per second, and also its burst size. The default is 1000.
 	PerSecond int
@@ -51,11 +49,12 @@ var earliest = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 // Ingest validates drafts and appends them to the log. It is safe for concurrent use.
 type Ingest struct {
 	cfg         Config
+	limits      Limits
 	metrics     metrics
 	rateLimiter rateLimiter
 }
 
-// New returns an Ingest. It fails if the configuration is invalid.
+// New returns an Ingest. It fails if Config.Log is missing.
 func New(cfg Config) (*Ingest, error) {
 	if cfg.Log == nil {
 		return nil, errors.New("ingest: Config.Log is missing")
@@ -63,19 +62,10 @@ func New(cfg Config) (*Ingest, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	cfg.Limits = cfg.Limits.WithDefaults()
-	if err := cfg.Limits.Validate(); err != nil {
-		return nil, err
-	}
-	cfg.PerSecond = cmp.Or(cfg.PerSecond, defaultPerSecond)
-	if cfg.PerSecond < 0 {
-		return nil, fmt.Errorf("ingest: Config.PerSecond is %d; it must be at least 1", cfg.PerSecond)
-	}
-	m, err := newMetrics(cfg.Metrics)
-	if err != nil {
-		return nil, fmt.Errorf("ingest: metrics: %w", err)
-	}
-	return &Ingest{cfg: cfg, metrics: m, rateLimiter: newRateLimiter(cfg.PerSecond)}, nil
+	return &Ingest{
+		cfg: cfg, limits: Limits{}.WithDefaults(), metrics: newMetrics(cfg.Metrics),
+		rateLimiter: newRateLimiter(cmp.Or(cfg.PerSecond, defaultPerSecond)),
+	}, nil
 }
 
 // Publish validates and sanitizes the draft and appends it. It returns once the event is durable. Every error
@@ -198,8 +188,8 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	if rej := checkTime(d.OccurredAt, now); rej != nil {
 		return accepted{}, rej
 	}
-	if len(d.Payload) > in.cfg.Limits.Bytes {
-		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(d.Payload), in.cfg.Limits.Bytes)
+	if len(d.Payload) > in.limits.Bytes {
+		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(d.Payload), in.limits.Bytes)
 	}
 	if d.OccurredAt.IsZero() {
 		d.OccurredAt = now
@@ -214,7 +204,7 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	if event.TraceID(d.TraceParent) != "" {
 		ev.TraceParent = d.TraceParent
 	}
-	s := scanner{limits: in.cfg.Limits, cleans: true}
+	s := scanner{limits: in.limits, cleans: true}
 	payload, rej := s.run(d.Payload)
 	if rej != nil {
 		return accepted{}, rej
@@ -224,8 +214,8 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 			ev.WeddingID = id
 		}
 	}
-	if ev.Payload = payload; len(payload) > in.cfg.Limits.Bytes {
-		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.cfg.Limits.Bytes)
+	if ev.Payload = payload; len(payload) > in.limits.Bytes {
+		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.limits.Bytes)
 	}
 	if in.cfg.Check != nil && (d.Source == "api" || strings.HasPrefix(d.Source, "client:")) {
 		if err := in.cfg.Check(d.Type, payload); err != nil {

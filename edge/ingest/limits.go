@@ -2,14 +2,13 @@ package ingest
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
 
 // Limits restricts the size and shape of a payload. A zero field takes its default.
 type Limits struct {
-	Bytes       int // total size; the default and maximum is event.MaxPayloadBytes
+	Bytes       int // total size; default event.MaxPayloadBytes
 	Depth       int // nesting of objects and arrays; default 16
 	Keys        int // total across all objects; default 1000
 	Elements    int // total across all arrays; default 10,000
@@ -38,24 +37,4 @@ func (l Limits) Around() Limits {
 	l.Depth++
 	l.Keys += 16
 	return l
-}
-
-// Validate returns an error that names the first limit that is out of range.
-func (l Limits) Validate() error {
-	for _, f := range []struct {
-		name   string
-		v, max int
-	}{
-		{"Bytes", l.Bytes, event.MaxPayloadBytes},
-		{"Depth", l.Depth, 128},
-		{"Keys", l.Keys, event.MaxPayloadBytes},
-		{"Elements", l.Elements, event.MaxPayloadBytes},
-		{"KeyBytes", l.KeyBytes, event.MaxPayloadBytes},
-		{"StringBytes", l.StringBytes, event.MaxPayloadBytes},
-	} {
-		if f.v < 1 || f.v > f.max {
-			return fmt.Errorf("ingest: Limits.%s is %d; it must be from 1 to %d", f.name, f.v, f.max)
-		}
-	}
-	return nil
 }

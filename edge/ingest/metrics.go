@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 type metrics struct {
@@ -17,20 +17,21 @@ type metrics struct {
 	latency  prometheus.Histogram
 }
 
-func newMetrics(reg prometheus.Registerer) (metrics, error) {
+func newMetrics(reg prometheus.Registerer) metrics {
+	auto := promauto.With(reg)
 	m := metrics{
-		events: prometheus.NewCounterVec(prometheus.CounterOpts{
+		events: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_ingest_events_total",
 			Help: `Submitted events, by result: "appended", "duplicate", "overloaded", or the error code.`,
 		}, []string{"result"}),
-		latency: prometheus.NewHistogram(prometheus.HistogramOpts{
+		latency: auto.NewHistogram(prometheus.HistogramOpts{
 			Name:    "wedsync_ingest_append_seconds",
 			Help:    "Time taken to store an event durably.",
 			Buckets: prometheus.ExponentialBuckets(0.0001, 2.5, 12),
 		}),
 	}
 	m.accepted, m.repeated = m.events.WithLabelValues("appended"), m.events.WithLabelValues("duplicate")
-	return m, metric.Register(reg, m.events, m.latency)
+	return m
 }
 
 func (m metrics) refused(rej *Reject) {

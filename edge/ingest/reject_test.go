@@ -10,7 +10,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -181,24 +180,10 @@ func TestLogErrors(t *testing.T) {
 	}
 }
 
-func TestLimitsAreChecked(t *testing.T) {
+func TestLogIsRequired(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
-		cfg  ingest.Config
-		says string
-	}{
-		{ingest.Config{}, "Log"},
-		{ingest.Config{Log: nowhere{}, Limits: ingest.Limits{Depth: -1}}, "Limits.Depth"},
-		{ingest.Config{Log: nowhere{}, Limits: ingest.Limits{Bytes: event.MaxPayloadBytes + 1}}, "Limits.Bytes"},
-	} {
-		if _, err := ingest.New(c.cfg); err == nil || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("got %v, want an error about %s", err, c.says)
-		}
-	}
-	reg := prometheus.NewRegistry()
-	newIngest(t, ingest.Config{Log: nowhere{}, Metrics: reg})
-	if _, err := ingest.New(ingest.Config{Log: nowhere{}, Metrics: reg}); err == nil {
-		t.Error("metrics registered twice")
+	if _, err := ingest.New(ingest.Config{}); err == nil || !strings.Contains(err.Error(), "Log") {
+		t.Errorf("got %v, want an error about Log", err)
 	}
 }
 
@@ -238,9 +223,6 @@ func TestRateLimit(t *testing.T) {
 	}
 	if n := counted(t, reg, problem.PublishLimited); n != 3 {
 		t.Errorf("the metric counts %v", n)
-	}
-	if _, err := ingest.New(ingest.Config{Log: nowhere{}, PerSecond: -1}); err == nil || !strings.Contains(err.Error(), "PerSecond") {
-		t.Errorf("got %v", err)
 	}
 }
 

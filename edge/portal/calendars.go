@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -21,38 +20,18 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
-	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/api"
 )
 
-// CalendarConfig configures [OpenCalendars]. Bucket and Weddings are required.
+// CalendarConfig configures [NewCalendars].
 type CalendarConfig struct {
-	Bucket   CalendarBucket   // the event log's "config" bucket
-	Codes    CalendarBucket   // the bucket in Config.Codes; if nil, an erasure does not search it
-	Weddings *weddings.Client // what the calendars list
-	Owners   Owners           // if nil, an erasure finds only the channels that contain the subject's ID
+	Bucket   *buckets.Bucket    // the event log's "config" bucket
+	Codes    *buckets.Bucket    // the bucket in Config.Codes, which an erasure searches
+	Weddings *weddings.Client   // what the calendars list
+	Owners   *registry.Registry // decides whom a channel concerns
 	Logger   zerolog.Logger
-	Now      func() time.Time // default time.Now
+	Now      func() time.Time
 }
-
-// CalendarBucket stores calendars. [buckets.Bucket] implements it.
-type CalendarBucket interface {
-	Codes
-	Delete(ctx context.Context, key string) error
-	WatchKeys(ctx context.Context, filter string, change func(stream.Change), ready func()) error
-}
-
-// Owners decides whom an event concerns. [registry.Registry] implements it.
-type Owners interface {
-	Concerns(who *event.DataSubject) func(*event.Event) bool
-}
-
-var (
-	_ CalendarBucket = (*buckets.Bucket)(nil)
-	_ Owners         = (*registry.Registry)(nil)
-	_ api.Calendars  = (*Calendars)(nil)
-)
 
 // Calendars stores the channels and the feed URL of each owner who has used the portal, and lists the owner's
 // weddings. It is safe for concurrent use.
@@ -99,15 +78,9 @@ func (c *calendar) chargeTo(tenant string) bool {
 	return true
 }
 
-// OpenCalendars returns the calendars in a bucket.
-func OpenCalendars(cfg CalendarConfig) (*Calendars, error) {
-	if cfg.Bucket == nil || cfg.Weddings == nil {
-		return nil, errors.New("portal: CalendarConfig.Bucket and Weddings are required")
-	}
-	if cfg.Now == nil {
-		cfg.Now = time.Now
-	}
-	return &Calendars{cfg: cfg, importing: semaphore.NewWeighted(1)}, nil
+// NewCalendars returns the calendars in a bucket.
+func NewCalendars(cfg CalendarConfig) *Calendars {
+	return &Calendars{cfg: cfg, importing: semaphore.NewWeighted(1)}
 }
 
 // ownerID returns the ID under which an owner's data is stored. It appears in the feed URL and is not secret.

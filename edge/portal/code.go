@@ -1,7 +1,6 @@
 package portal
 
 import (
-	"context"
 	"crypto/rand"
 	"crypto/subtle"
 	"errors"
@@ -17,20 +16,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
-	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/guests"
 )
-
-// Codes stores the confirmation codes that were sent. [buckets.Bucket] implements it.
-type Codes interface {
-	Get(ctx context.Context, key string) (stream.Value, error)
-	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
-	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
-}
-
-var _ Codes = (*buckets.Bucket)(nil)
 
 // Limits on confirmation codes. An attacker gets five guesses at one of a million codes, and cannot flood an
 // address with messages.

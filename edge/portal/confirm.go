@@ -66,9 +66,6 @@ func linkPolicy(logo string) string {
 
 // open reads the wedding of the token.
 func (l *link) open() (err error) {
-	if l.weddings == nil {
-		return facts.ErrNotFound
-	}
 	l.wedding, l.person, _, err = l.weddings.Open(l.Context(), l.token)
 	return err
 }

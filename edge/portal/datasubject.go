@@ -14,19 +14,15 @@ import (
 // search is one search for a couple's or a person's data.
 type search struct {
 	who      *event.DataSubject
-	ids      []string                // all IDs of the subject's wedding
-	concerns func(*event.Event) bool // nil without CalendarConfig.Owners
+	ids      []string // all IDs of the subject's wedding
+	concerns func(*event.Event) bool
 	remove   bool
 	found    func([]byte) // may be nil
 	count    int
 }
 
 func (c *Calendars) newSearch(who *event.DataSubject, remove bool, found func([]byte)) *search {
-	s := &search{who: who, remove: remove, found: found}
-	if c.cfg.Owners != nil {
-		s.concerns = c.cfg.Owners.Concerns(who)
-	}
-	return s
+	return &search{who: who, concerns: c.cfg.Owners.Concerns(who), remove: remove, found: found}
 }
 
 // in reports whether a value mentions the subject when it is encoded as JSON.
@@ -37,7 +33,7 @@ func (s *search) in(value any) bool {
 
 // inChannel reports whether a channel or a pattern mentions the subject.
 func (s *search) inChannel(channel string) bool {
-	return s.who.In(channel) || s.concerns != nil && s.concerns(&event.Event{Channel: channel})
+	return s.who.In(channel) || s.concerns(&event.Event{Channel: channel})
 }
 
 // report counts an item and passes it to the caller.
@@ -102,9 +98,6 @@ func (c *Calendars) findOwners(ctx context.Context, s *search, kind, prefix stri
 }
 
 func (c *Calendars) findCodes(ctx context.Context, s *search) error {
-	if c.cfg.Codes == nil {
-		return nil
-	}
 	// Earlier releases stored no owner with a code, so only its key identifies a couple.
 	var ids []string
 	for _, owner := range []facts.Owner{{"coupleId": s.who.Name}, {"weddingId": s.who.Name}} {

@@ -14,7 +14,7 @@
 // All state is stored in the event log's buckets, so any node can serve any request:
 //
 //   - Sessions and the planner's branding are stored by [access.Sessions].
-//   - Confirmation codes and unconfirmed addresses are stored in [Codes].
+//   - Confirmation codes and unconfirmed addresses are stored in [Config.Codes].
 //   - [Calendars] stores the channel patterns of each owner's newest link, which apply to all of the owner's
 //     sessions. It also stores each owner's feed URL. The weddings in a feed come from [weddings.Client].
 //

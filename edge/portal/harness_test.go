@@ -160,10 +160,9 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 		held, wanted := n.engine.Ready()
 		return [2]int{held, wanted}, wanted > 0 && held == wanted
 	})
-	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
+	n.calendars = portal.NewCalendars(portal.CalendarConfig{
 		Bucket: buckets["config"], Codes: buckets["answers"], Weddings: n.engine.Weddings(), Owners: n.registry, Logger: zerolog.Nop(), Now: today,
 	})
-	must(t, err)
 	n.types, err = eventtypes.Open(t.Context(), buckets["config"], nil, zerolog.Nop())
 	must(t, err)
 	t.Cleanup(n.types.Close)
@@ -176,14 +175,12 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	n.api = a
 	n.caller, err = keys.Find(adminKey)
 	must(t, err)
-	cfg := portal.Config{API: a, Sessions: sessions, Calendars: n.calendars, Codes: buckets["answers"], Logger: zerolog.Nop()}
+	cfg := portal.Config{API: a, Sessions: sessions, Calendars: n.calendars, Codes: buckets["answers"], Logger: zerolog.Nop(), Now: time.Now}
 	for _, c := range change {
 		c(&cfg)
 	}
-	n.portal, err = portal.New(cfg)
-	must(t, err)
-	srv, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{a.Mount, n.portal.Mount}, Logger: zerolog.Nop()})
-	must(t, err)
+	n.portal = portal.New(cfg)
+	srv := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{a.Mount, n.portal.Mount}, Logger: zerolog.Nop()})
 	addr, err := srv.Start(t.Context())
 	must(t, err)
 	t.Cleanup(func() { must(t, srv.Shutdown(context.Background())) })

@@ -1,7 +1,6 @@
 package portal
 
 import (
-	"errors"
 	"net/http"
 	"net/netip"
 	"strings"
@@ -10,21 +9,22 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/window"
 )
 
-// Config configures [New]. API, Sessions, Calendars and Codes are required.
+// Config configures [New]. API, Sessions, Calendars, Codes and Now are required.
 type Config struct {
 	API       *api.API // must be mounted before the portal serves requests
 	Sessions  *access.Sessions
 	Calendars *Calendars
-	Codes     Codes    // the event log's short-lived "answers" bucket
-	Frames    []string // origins that may embed the portal in a frame, such as https://planner.example
-	URL       string   // the public URL, for the addresses of calendars; by default, taken from each request
+	Codes     *buckets.Bucket // the event log's short-lived "answers" bucket
+	Frames    []string        // origins that may embed the portal in a frame, such as https://planner.example
+	URL       string          // the public URL, for the addresses of calendars; by default, taken from each request
 	Logger    zerolog.Logger
-	Now       func() time.Time // default time.Now
+	Now       func() time.Time
 
 	Live         LiveTokens // if nil, open call sheets notice changes only once a minute
 	PlannerPhone string     // shown on call sheets, with its country code, such as +49 171 2345678; may be empty
@@ -43,14 +43,8 @@ type Portal struct {
 	linkMails *window.Counter[string] // by person
 }
 
-// New returns a portal. It fails if a required field of cfg is missing.
-func New(cfg Config) (*Portal, error) {
-	if cfg.API == nil || cfg.Sessions == nil || cfg.Calendars == nil || cfg.Codes == nil {
-		return nil, errors.New("portal: Config.API, Sessions, Calendars and Codes are required")
-	}
-	if cfg.Now == nil {
-		cfg.Now = time.Now
-	}
+// New returns a portal.
+func New(cfg Config) *Portal {
 	p := &Portal{cfg: cfg, assets: loadAssets(), frames: "'none'", same: http.NewCrossOriginProtection()}
 	p.pages = p.guestPages()
 	p.badLinks = window.New[netip.Addr](time.Minute)
@@ -59,7 +53,7 @@ func New(cfg Config) (*Portal, error) {
 		p.frames = strings.Join(cfg.Frames, " ")
 	}
 	p.same.SetDenyHandler(http.HandlerFunc(p.refuseOrigin))
-	return p, nil
+	return p
 }
 
 // home is the path of the start page.

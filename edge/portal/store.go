@@ -8,11 +8,10 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
-	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // read decodes a key's value and returns its revision, even if the value is invalid. A missing key has the revision 0.
-func read(ctx context.Context, bucket Codes, key string, into any) (revision uint64, err error) {
+func read(ctx context.Context, bucket *buckets.Bucket, key string, into any) (revision uint64, err error) {
 	value, err := bucket.Get(ctx, key)
 	if err == nil {
 		return value.Revision, json.Unmarshal(value.Data, into)
@@ -24,7 +23,7 @@ func read(ctx context.Context, bucket Codes, key string, into any) (revision uin
 }
 
 // save writes a key that is at the given revision, or creates it if the revision is 0.
-func save(ctx context.Context, bucket Codes, key string, value any, revision uint64) (uint64, error) {
+func save(ctx context.Context, bucket *buckets.Bucket, key string, value any, revision uint64) (uint64, error) {
 	data, _ := json.Marshal(value) // the callers' values always encode
 	if revision == 0 {
 		return bucket.Create(ctx, key, data)
@@ -34,7 +33,7 @@ func save(ctx context.Context, bucket Codes, key string, value any, revision uin
 
 // modify applies edit to a key's value, or to the zero value, and stores the result if edit returns true. After a concurrent
 // update, it tries again.
-func modify[T any](ctx context.Context, bucket Codes, key string, edit func(*T) (bool, error)) (*T, error) {
+func modify[T any](ctx context.Context, bucket *buckets.Bucket, key string, edit func(*T) (bool, error)) (*T, error) {
 	for {
 		value := new(T)
 		revision, err := read(ctx, bucket, key, value)
@@ -51,10 +50,8 @@ func modify[T any](ctx context.Context, bucket Codes, key string, edit func(*T) 
 }
 
 // each calls do for every value whose key has the prefix, and passes the rest of the key.
-func each(ctx context.Context, bucket CalendarBucket, prefix string, do func(id string, data []byte) error) error {
-	all, err := buckets.Listed(ctx, func(ctx context.Context, change func(stream.Change), ready func()) error {
-		return bucket.WatchKeys(ctx, prefix+"*", change, ready)
-	})
+func each(ctx context.Context, bucket *buckets.Bucket, prefix string, do func(id string, data []byte) error) error {
+	all, err := bucket.List(ctx, prefix+"*")
 	for _, value := range all {
 		err = errors.Join(err, do(strings.TrimPrefix(value.Key, prefix), value.Data))
 	}

@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -209,20 +207,12 @@ func TestConfig(t *testing.T) {
 		func(c *webhook.Config) { c.Publisher = nil },
 		func(c *webhook.Config) { c.Seen = nil },
 		func(c *webhook.Config) { c.Auditor = nil },
-		func(c *webhook.Config) { c.MaxBytes = -1 },
-		func(c *webhook.Config) { c.PerHour = -1 },
 	} {
 		bad := good
 		change(&bad)
 		if _, err := webhook.New(bad); err == nil {
 			t.Errorf("%+v is taken", bad)
 		}
-	}
-	good.Metrics = prometheus.NewRegistry()
-	_, err := webhook.New(good)
-	must(t, err)
-	if _, err := webhook.New(good); err == nil {
-		t.Error("metrics registered twice")
 	}
 }
 

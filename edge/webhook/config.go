@@ -3,7 +3,6 @@ package webhook
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"net/netip"
 	"time"
@@ -13,7 +12,6 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -40,8 +38,6 @@ type Registry struct {
 		OtherChannel(channel string, in *event.Integration, vars map[string]string) string
 	}
 }
-
-var _ Directory = Registry{}
 
 // Find returns the integration with the given ID.
 func (r Registry) Find(id string) (Party, bool) {
@@ -74,14 +70,10 @@ type Seen interface {
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 }
 
-var _ Seen = (*buckets.Bucket)(nil)
-
 // Inboxes stores the recent outcomes of each integration's webhooks. registry.Inboxes implements it.
 type Inboxes interface {
 	Change(ctx context.Context, id string, change func(*event.Inbox)) error
 }
-
-var _ Inboxes = registry.Inboxes{}
 
 // Auditor accepts audit records and never blocks. *audit.Log implements it.
 type Auditor interface{ Audit(a event.Audit) }
@@ -102,10 +94,9 @@ type Config struct {
 	// Decode, if it is set, decodes a verified webhook in place of its receiver, and withholds the echoes of deliveries.
 	Decode func(context.Context, *event.Integration, contract.Receiver, *contract.Inbound) (contract.Reception, error)
 
-	MaxBytes          int           // maximum body size; default 3 MiB, the largest that any vendor sends
-	PerHour           int           // verified webhooks per hour and integration, unless it or its vendor sets a limit; default 1000
-	RefusalsPerMinute int           // rejected webhooks per minute and source address that get a full response and audit record; default 60
-	Timeout           time.Duration // time limit for one webhook; default 20 s, which exceeds the log's own append timeout
+	MaxBytes          int // maximum body size; default 3 MiB, the largest that any vendor sends
+	PerHour           int // verified webhooks per hour and integration, unless it or its vendor sets a limit; default 1000
+	RefusalsPerMinute int // rejected webhooks per minute and source address that get a full response and audit record; default 60
 
 	// Source returns the client address of a request. The default is the connection's remote address, so a node
 	// behind a proxy must override it.
@@ -120,20 +111,8 @@ func (c Config) WithDefaults() Config {
 	c.MaxBytes = cmp.Or(c.MaxBytes, 3<<20)
 	c.PerHour = cmp.Or(c.PerHour, 1000)
 	c.RefusalsPerMinute = cmp.Or(c.RefusalsPerMinute, 60)
-	c.Timeout = cmp.Or(c.Timeout, 20*time.Second)
 	if c.Source == nil {
 		c.Source = access.Source(nil)
 	}
 	return c
-}
-
-// Validate returns an error that names the first field that is missing or wrong.
-func (c Config) Validate() error {
-	switch {
-	case c.Directory == nil, c.Publisher == nil, c.Seen == nil, c.Auditor == nil:
-		return errors.New("webhook: Config needs Directory, Publisher, Seen and Auditor")
-	case c.MaxBytes < 1, c.PerHour < 1, c.RefusalsPerMinute < 1, c.Timeout < 0:
-		return errors.New("webhook: MaxBytes, PerHour, RefusalsPerMinute and Timeout must be positive")
-	}
-	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -30,6 +31,9 @@ type Handler struct {
 	channel  ingest.Limits           // for the body of a channel event
 }
 
+// handleTimeout limits one webhook. It exceeds the log's own append timeout.
+const handleTimeout = 20 * time.Second
+
 // Limits on a webhook's JSON body, checked before decoding. Batches need many keys and elements, but no vendor
 // nests even half this deep.
 const (
@@ -38,22 +42,18 @@ const (
 	maxElements = 100_000
 )
 
-// New returns a handler, or an error if the configuration is invalid. The caller must call Close when done.
+// New returns a handler, or an error if a required field is missing. The caller must call Close when done.
 func New(cfg Config) (*Handler, error) {
 	cfg = cfg.WithDefaults()
-	if err := cfg.Validate(); err != nil {
-		return nil, err
-	}
-	m, err := newMetrics(cfg.Metrics)
-	if err != nil {
-		return nil, fmt.Errorf("webhook: metrics: %w", err)
+	if slices.Contains([]any{cfg.Directory, cfg.Publisher, cfg.Seen, cfg.Auditor}, nil) {
+		return nil, errors.New("webhook: Config needs Directory, Publisher, Seen and Auditor")
 	}
 	b, err := newBudgets(cfg.Peers, cfg.Now)
 	if err != nil {
 		return nil, err
 	}
 	h := &Handler{
-		cfg: cfg, metrics: m,
+		cfg: cfg, metrics: newMetrics(cfg.Metrics),
 		budgets:  b,
 		refusals: newRefusals(cfg.RefusalsPerMinute),
 		notes:    window.New[string](time.Minute),
@@ -128,7 +128,7 @@ func (h *Handler) serve(steps func(context.Context, *call) (*response, error)) h
 		start := time.Now()
 		c := &call{r: r, w: w, from: h.cfg.Source(r), now: h.cfg.Now()}
 		c.requestID, c.traceParent = w.Header().Get(problem.RequestIDHeader), r.Header.Get(problem.TraceHeader)
-		ctx, cancel := context.WithTimeout(r.Context(), h.cfg.Timeout)
+		ctx, cancel := context.WithTimeout(r.Context(), handleTimeout)
 		defer cancel()
 		a, err := steps(ctx, c)
 		if err != nil {

@@ -152,8 +152,7 @@ func start(tb testing.TB, change func(*webhook.Config)) *node {
 	}
 	h, err := webhook.New(cfg)
 	must(tb, err)
-	srv, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{h.Mount}})
-	must(tb, err)
+	srv := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{h.Mount}})
 	addr, err := srv.Start(tb.Context())
 	must(tb, err)
 	tb.Cleanup(func() { must(tb, srv.Shutdown(context.Background())) })

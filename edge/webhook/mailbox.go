@@ -21,7 +21,7 @@ type mailDecoder interface {
 // ReceiveMail handles a mail from an integration's mailbox as if a verified webhook had brought it. After an error, the caller must
 // pass the mail again. A mail that can never be used is not an error, and is noted in the integration's health.
 func (h *Handler) ReceiveMail(ctx context.Context, integration string, raw []byte) error {
-	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, handleTimeout)
 	defer cancel()
 	c := &call{action: "mailbox.receive", now: h.cfg.Now(), verified: true}
 	in, conn, err := h.party(c, integration)

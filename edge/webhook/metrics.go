@@ -2,8 +2,7 @@ package webhook
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/wedsync/wedsync/edge/internal/metric"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 type metrics struct {
@@ -11,17 +10,17 @@ type metrics struct {
 	latency  prometheus.Histogram
 }
 
-func newMetrics(reg prometheus.Registerer) (metrics, error) {
-	m := metrics{
-		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{
+func newMetrics(reg prometheus.Registerer) metrics {
+	auto := promauto.With(reg)
+	return metrics{
+		verdicts: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_webhooks_total",
 			Help: `Webhooks received, by vendor (empty if unknown) and verdict: "ok", "duplicate" or an error code.`,
 		}, []string{"vendor", "verdict"}),
-		latency: prometheus.NewHistogram(prometheus.HistogramOpts{
+		latency: auto.NewHistogram(prometheus.HistogramOpts{
 			Name:    "wedsync_webhook_seconds",
 			Help:    "Time to verify, sanitize and durably store a webhook.",
 			Buckets: prometheus.ExponentialBuckets(0.0002, 2.5, 12),
 		}),
 	}
-	return m, metric.Register(reg, m.verdicts, m.latency)
 }

@@ -21,6 +21,9 @@ import (
 	"github.com/wedsync/wedsync/edge/ws/internal/jwk"
 )
 
+// minKeyBytes is the size of SHA-256's output.
+const minKeyBytes = 32
+
 // maxUserBytes limits the sub claim, which becomes part of an event's source.
 const maxUserBytes = 128
 
@@ -111,7 +114,10 @@ func newAuthority(cfg Config) (*authority, error) {
 	if a.visitors, err = patterns(cfg.Visitors); err != nil {
 		return nil, fmt.Errorf("ws: Visitors: %w", err)
 	}
-	for _, k := range cfg.TokenKeys {
+	for i, k := range cfg.TokenKeys {
+		if n := len(k.Reveal()); n < minKeyBytes {
+			return nil, fmt.Errorf("ws: TokenKeys[%d] has %d bytes; HS256 needs at least %d", i, n, minKeyBytes)
+		}
 		a.keys[algHS256] = append(a.keys[algHS256], []byte(k.Reveal()))
 	}
 	for i, text := range cfg.PublicKeys {

@@ -1,6 +1,7 @@
 package ws_test
 
 import (
+	"cmp"
 	"crypto/elliptic"
 	"encoding/json"
 	"fmt"
@@ -72,7 +73,6 @@ func decodeClaims(t *testing.T, text string) (claims map[string]json.RawMessage)
 
 func TestInvalidClaimSettings(t *testing.T) {
 	t.Parallel()
-	j := openJournal(t)
 	for _, c := range []struct{ claim, template, want string }{
 		{"user_metadata.channels", "a:{sub}", "users can edit"},
 		{"app_metadata.", "a:{sub}", "must name a claim"},
@@ -82,8 +82,7 @@ func TestInvalidClaimSettings(t *testing.T) {
 		{"", "a:user-{sub}", "with a claim as a whole segment"},
 		{"", "a:**:{sub}", "with a claim as a whole segment"},
 	} {
-		cfg := ws.Config{Log: j, Publisher: struct{ ws.Publisher }{}, Insecure: true, ChannelsClaim: c.claim, ChannelTemplates: []string{c.template}}
-		if err := cfg.WithDefaults().Validate(); err == nil || !strings.Contains(err.Error(), c.want) {
+		if err := cmp.Or(ws.CheckChannelTemplate(c.template), ws.CheckClaimPath(c.claim)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

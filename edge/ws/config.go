@@ -3,8 +3,6 @@ package ws
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"net/netip"
 	"net/url"
 	"time"
@@ -22,10 +20,11 @@ import (
 // Path is where the SDKs expect the endpoint.
 const Path = "/connection/websocket"
 
-// Feed provides the log's live entries. Live subscribes before it returns, and calls fn in log order from one
-// goroutine per subscription. Call stop at most once to unsubscribe.
-type Feed interface {
+// Log is the event log. *journal.Journal implements it.
+type Log interface {
 	Epoch() string
+	// Live subscribes before it returns, and calls fn in log order from one goroutine per subscription. Call stop at
+	// most once to unsubscribe.
 	Live(pattern string, fn func(journal.Entry)) (stop func(), err error)
 	// Resumed returns a channel that is closed when the live connection is restored after an outage.
 	Resumed() <-chan struct{}
@@ -34,22 +33,13 @@ type Feed interface {
 	News(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error)
 	// Recent is like News, but uses only this node's memory. ok is false if that does not reach back to after.
 	Recent(channels []string, after uint64) (newest map[string]uint64, upTo uint64, ok bool)
-}
-
-// History provides the log's stored entries. History and HistoryLast see every entry that was appended before
-// the call. Bounds returns the first and last stored sequence; first is last+1 if the log is empty. HasEvent
-// reports whether an entry is still stored.
-type History interface {
+	// Bounds returns the first and last stored sequence; first is last+1 if the log is empty.
 	Bounds(ctx context.Context) (first, last uint64, err error)
+	// History and HistoryLast see every entry that was appended before the call.
 	History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
 	HistoryLast(ctx context.Context, channel string, limit int) ([]journal.Entry, error)
+	// HasEvent reports whether an entry is still stored.
 	HasEvent(ctx context.Context, seq uint64) (bool, error)
-}
-
-// Log is the event log.
-type Log interface {
-	Feed
-	History
 }
 
 // Publisher accepts events. Publish returns once the event is stored durably, or returns an *ingest.Reject that
@@ -58,27 +48,15 @@ type Publisher interface {
 	Publish(ctx context.Context, d ingest.Draft) (ingest.Receipt, error)
 }
 
-var _ Log = (*journal.Journal)(nil)
-
-// Revocations tracks revoked user tokens across all nodes.
-type Revocations interface {
-	// Revoke invalidates all tokens issued to the user so far.
-	Revoke(ctx context.Context, user string) error
-	// Revoked reports whether a token issued to the user at the given time is revoked.
-	Revoked(user string, issued time.Time) bool
-}
-
-var _ Revocations = (*access.Revocations)(nil)
-
 // Config configures a Server. Log and Publisher are required, and so is either Insecure or at least one of
-// TokenKeys, PublicKeys and JWKS.
+// TokenKeys, PublicKeys and JWKS. The caller must have validated the URLs, the claims and the limits.
 type Config struct {
 	Log       Log
 	Publisher Publisher
 	Nodes     Nodes  // nil on a single node
 	Node      string // this node's name in the cluster; empty on a single node
 	// Revocations rejects tokens before they expire. It may be nil.
-	Revocations Revocations
+	Revocations *access.Revocations
 	// Weddings provides the state of channels such as wedsync:wedding:c1. If it is nil, those channels stay empty.
 	Weddings Weddings
 
@@ -207,60 +185,6 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// minKeyBytes is the size of SHA-256's output.
-const minKeyBytes = 32
-
-// Validate returns an error that names the first invalid field.
-func (c Config) Validate() error {
-	switch {
-	case c.Log == nil:
-		return errors.New("ws: Log is missing")
-	case c.Publisher == nil:
-		return errors.New("ws: Publisher is missing")
-	case c.Insecure && c.hasKeys():
-		return errors.New("ws: Insecure and keys exclude each other; remove the keys for development, or unset Insecure")
-	case !c.Insecure && !c.hasKeys():
-		return errors.New("ws: TokenKeys, PublicKeys and JWKS are empty; set at least one key, or set Insecure for development")
-	case !GoodJWKS(c.JWKS):
-		return fmt.Errorf("ws: JWKS is %q; use an https URL, such as https://login.example.com/.well-known/jwks.json", c.JWKS)
-	case c.PingInterval%time.Second != 0:
-		return fmt.Errorf("ws: PingInterval is %v; it must be whole seconds", c.PingInterval)
-	case c.PongTimeout >= c.PingInterval:
-		return fmt.Errorf("ws: PongTimeout is %v; it must be shorter than PingInterval, %v", c.PongTimeout, c.PingInterval)
-	}
-	for _, application := range [][2]string{{"RPC", c.RPC}, {"AskConnect", c.AskConnect}, {"AskSubscribe", c.AskSubscribe}} {
-		if name, address := application[0], application[1]; !GoodRPC(address) {
-			return fmt.Errorf("ws: %s is %q; use an http or https URL, such as http://127.0.0.1:3000/rpc", name, address)
-		}
-	}
-	for i, k := range c.TokenKeys {
-		if n := len(k.Reveal()); n < minKeyBytes {
-			return fmt.Errorf("ws: TokenKeys[%d] has %d bytes; HS256 needs at least %d", i, n, minKeyBytes)
-		}
-	}
-	if err := CheckClaimPath(c.ChannelsClaim); c.ChannelsClaim != "" && err != nil {
-		return fmt.Errorf("ws: ChannelsClaim %q %w", c.ChannelsClaim, err)
-	}
-	for _, template := range c.ChannelTemplates {
-		if err := CheckChannelTemplate(template); err != nil {
-			return fmt.Errorf("ws: ChannelTemplates: %q %w", template, err)
-		}
-	}
-	if err := c.validateLimits(); err != nil {
-		return err
-	}
-	for i, o := range c.AllowedOrigins {
-		u, err := url.Parse(o)
-		malformed := err != nil || u.Scheme == "" || u.Host == ""
-		if o != "*" && (malformed || u.Scheme+"://"+u.Host != o) {
-			return fmt.Errorf(`ws: AllowedOrigins[%d] is %q; use an origin such as "https://app.example.com", or "*" for all`, i, o)
-		}
-	}
-	return nil
-}
-
-func (c Config) hasKeys() bool { return len(c.TokenKeys) > 0 || len(c.PublicKeys) > 0 || c.JWKS != "" }
-
 // GoodRPC reports whether address is empty or a valid http or https URL for the application.
 func GoodRPC(address string) bool {
 	u, err := url.Parse(address)
@@ -278,46 +202,4 @@ func GoodJWKS(address string) bool {
 		return false
 	}
 	return u.Scheme == "https" || u.Scheme == "http" && loopback(u.Hostname())
-}
-
-func (c Config) validateLimits() error {
-	for _, f := range []struct {
-		name string
-		v    time.Duration
-	}{
-		{"PingInterval", c.PingInterval},
-		{"PongTimeout", c.PongTimeout},
-		{"ConnectTimeout", c.ConnectTimeout},
-		{"CommandTimeout", c.CommandTimeout},
-		{"NodeTimeout", c.NodeTimeout},
-		{"ExpiryGrace", c.ExpiryGrace},
-		{"CheckInterval", c.CheckInterval},
-		{"CloseTimeout", c.CloseTimeout},
-	} {
-		if f.v <= 0 {
-			return fmt.Errorf("ws: %s is %v; it must be positive", f.name, f.v)
-		}
-	}
-	if c.DrainTime < 0 {
-		return fmt.Errorf("ws: DrainTime is %v; it cannot be negative", c.DrainTime)
-	}
-	for _, f := range []struct {
-		name   string
-		v, min int
-	}{
-		{"MaxConnections", c.MaxConnections, 1},
-		{"MaxPerAddress", c.MaxPerAddress, 0},
-		{"MaxPerUser", c.MaxPerUser, 0},
-		{"MaxSubscriptions", c.MaxSubscriptions, 1},
-		{"MaxMessageBytes", c.MaxMessageBytes, 1 << 10},
-		{"QueueBytes", c.QueueBytes, 4 << 10},
-		{"MaxRecover", c.MaxRecover, 1},
-		{"MaxRecoverBytes", c.MaxRecoverBytes, 4 << 10},
-		{"MaxPresent", c.MaxPresent, 1},
-	} {
-		if f.v < f.min {
-			return fmt.Errorf("ws: %s is %d; it must be at least %d", f.name, f.v, f.min)
-		}
-	}
-	return nil
 }

@@ -11,8 +11,6 @@ type session struct {
 // events implements the callbacks that gws calls from a connection's reading goroutine.
 type events struct{}
 
-var _ gws.Event = events{}
-
 // sessionOf returns the session that NewSession made for the connection.
 func sessionOf(conn *gws.Conn) *session { return conn.Session().(*session) } //nolint:errcheck // the type is always *session
 

@@ -392,33 +392,14 @@ func TestConfig(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, change := range map[string]func(*ws.Config){
-		"Log":                            func(c *ws.Config) { c.Log = nil },
-		"Publisher":                      func(c *ws.Config) { c.Publisher = nil },
-		"exclude":                        func(c *ws.Config) { c.Insecure = true },
-		"TokenKeys, PublicKeys and JWKS": func(c *ws.Config) { c.TokenKeys = nil },
-		"TokenKeys[1]":                   func(c *ws.Config) { c.TokenKeys = append(c.TokenKeys, event.SecretOf("short")) },
-		"PublicKeys[0]":                  func(c *ws.Config) { c.PublicKeys = []string{"x"} },
-		"RPC is":                         func(c *ws.Config) { c.RPC = "app.example.com" },
-		"AskConnect is":                  func(c *ws.Config) { c.AskConnect = "app.example.com" },
-		"JWKS is":                        func(c *ws.Config) { c.JWKS = "http://login.example.com/keys" },
-		"whole seconds":                  func(c *ws.Config) { c.PingInterval = 1500 * time.Millisecond },
-		"PongTimeout":                    func(c *ws.Config) { c.PongTimeout = time.Minute },
-		"ConnectTimeout":                 func(c *ws.Config) { c.ConnectTimeout = -1 },
-		"MaxConnections":                 func(c *ws.Config) { c.MaxConnections = -1 },
-		"QueueBytes":                     func(c *ws.Config) { c.QueueBytes = 1 },
-		"MaxMessageBytes":                func(c *ws.Config) { c.MaxMessageBytes = 1 },
-		"AllowedOrigins[0":               func(c *ws.Config) { c.AllowedOrigins = []string{"app.example.com"} },
+		"TokenKeys[1]":     func(c *ws.Config) { c.TokenKeys = append(c.TokenKeys, event.SecretOf("short")) },
+		"PublicKeys[0]":    func(c *ws.Config) { c.PublicKeys = []string{"x"} },
+		"AllowedOrigins[0": func(c *ws.Config) { c.AllowedOrigins = []string{"app.example.com"} },
 	} {
 		c := good()
 		change(&c)
 		if _, err := ws.New(c); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want one about %s", err, want)
 		}
-	}
-	n := startNode(t, j)
-	c := good()
-	c.Registerer = n.metrics
-	if _, err := ws.New(c); err == nil || !strings.Contains(err.Error(), "metrics") {
-		t.Errorf("registered twice: %v", err)
 	}
 }

@@ -4,8 +4,7 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/wedsync/wedsync/edge/internal/metric"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // metrics holds the package's Prometheus metrics, whose names begin with wedsync_ws_.
@@ -25,18 +24,19 @@ type metrics struct {
 	bytes         prometheus.Counter
 }
 
-func newMetrics(r prometheus.Registerer) (*metrics, error) {
+func newMetrics(r prometheus.Registerer) *metrics {
+	auto := promauto.With(r)
 	gauge := func(name, help string) prometheus.Gauge {
-		return prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "wedsync", Subsystem: "ws", Name: name, Help: help})
+		return auto.NewGauge(prometheus.GaugeOpts{Namespace: "wedsync", Subsystem: "ws", Name: name, Help: help})
 	}
 	counter := func(name, help string) prometheus.Counter {
-		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "wedsync", Subsystem: "ws", Name: name, Help: help})
+		return auto.NewCounter(prometheus.CounterOpts{Namespace: "wedsync", Subsystem: "ws", Name: name, Help: help})
 	}
 	counters := func(name, help string, labels ...string) *prometheus.CounterVec {
-		return prometheus.NewCounterVec(
+		return auto.NewCounterVec(
 			prometheus.CounterOpts{Namespace: "wedsync", Subsystem: "ws", Name: name, Help: help}, labels)
 	}
-	m := &metrics{
+	return &metrics{
 		connections:   gauge("connections", "Open client connections."),
 		subscriptions: gauge("subscriptions", "Active subscriptions across all connections."),
 		feeds:         gauge("feeds", "Channels and patterns that this node follows in the log."),
@@ -51,10 +51,6 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		messages:      counter("messages_total", "WebSocket messages written. Each contains one or more frames."),
 		bytes:         counter("bytes_total", "Payload bytes written."),
 	}
-	return m, metric.Register(r,
-		m.connections, m.subscriptions, m.feeds, m.refused, m.closed, m.commands, m.recoveries,
-		m.published, m.gaps, m.partial, m.frames, m.messages, m.bytes,
-	)
 }
 
 func (m *metrics) wrote(frames, bytes int) {

@@ -1,12 +1,23 @@
 package ws
 
 import (
+	"fmt"
 	"net"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 )
+
+// checkOrigins returns an error for an entry of Config.AllowedOrigins that no Origin header could match.
+func checkOrigins(origins []string) error {
+	for i, o := range origins {
+		if u, err := url.Parse(o); o != "*" && (err != nil || u.Scheme+"://"+u.Host != o) {
+			return fmt.Errorf(`ws: AllowedOrigins[%d] is %q; use an origin such as "https://app.example.com", or "*" for all`, i, o)
+		}
+	}
+	return nil
+}
 
 // originAllowed reports whether the request's origin may connect. The check protects clients that sign in by
 // cookie, and nodes in insecure mode. In that mode every non-loopback origin must be listed. Otherwise any page

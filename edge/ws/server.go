@@ -43,18 +43,13 @@ type Server struct {
 	readers   sync.WaitGroup // one per connection slot
 }
 
-var _ http.Handler = (*Server)(nil)
-
-// New returns a Server, or an error if the configuration is invalid. Call Shutdown to stop it.
+// New returns a Server, or an error if a key or an origin is invalid. Call Shutdown to stop it.
 func New(cfg Config) (*Server, error) {
 	cfg = cfg.WithDefaults()
-	if err := cfg.Validate(); err != nil {
+	if err := checkOrigins(cfg.AllowedOrigins); err != nil {
 		return nil, err
 	}
-	m, err := newMetrics(cfg.Registerer)
-	if err != nil {
-		return nil, err
-	}
+	m := newMetrics(cfg.Registerer)
 	a, err := newAuthority(cfg)
 	if err != nil {
 		return nil, err

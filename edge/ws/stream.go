@@ -46,8 +46,6 @@ type stream struct {
 	done chan struct{} // closed when over is set
 }
 
-var _ transport = (*stream)(nil)
-
 // The parts of a server-sent event without an ID (html.spec.whatwg.org, section 9.2.6).
 var (
 	dataField = []byte("data: ")

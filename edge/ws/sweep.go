@@ -45,7 +45,7 @@ func (h *hub) sweep() {
 	}
 }
 
-// news is like Feed.News, but asks the log only if this node's memory does not reach back to after.
+// news is like Log.News, but asks the log only if this node's memory does not reach back to after.
 func (h *hub) news(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error) {
 	if newest, upTo, ok := h.journal.Recent(channels, after); ok {
 		return newest, upTo, nil

@@ -31,8 +31,6 @@ type socket struct {
 	compress bool // the client accepts compressed messages
 }
 
-var _ transport = socket{}
-
 // compressFrom is the size in bytes of the smallest message that is compressed.
 const compressFrom = 512
 

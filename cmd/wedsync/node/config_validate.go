@@ -1,7 +1,6 @@
 package node
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -180,14 +179,14 @@ func (c PortalConfig) validate(v *validator) {
 }
 
 func (c HTTPConfig) validate(v *validator) {
-	_, port, err := net.SplitHostPort(c.Addr)
+	host, port, err := net.SplitHostPort(c.Addr)
 	n, portErr := strconv.Atoi(port)
 	badPort := portErr != nil || n < 0 || n > 65535
 	if err != nil || badPort {
 		v.wrong("http.addr", c.Addr, "must be host:port, such as 127.0.0.1:8080 or [::1]:8080")
 		return
 	}
-	if errors.Is(edge.Config{Addr: c.Addr, AllowPublic: c.AllowPublic}.Validate(), edge.ErrPublic) {
+	if edge.IsPublic(host) && !c.AllowPublic {
 		v.wrong("http.addr", c.Addr, "is reachable from other machines; if you intend that, set http.allowPublic to true (--allow-public) and put a TLS proxy in front of the node")
 	}
 }

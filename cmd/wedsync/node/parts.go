@@ -145,10 +145,7 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.audit, err = audit.New(audit.Config{Log: n.Journal, Node: n.cfg.Node.Name, Logger: n.part("audit"), Clock: n.cfg.Clock, Metrics: n.Metrics, Jobs: n.jobs})
-	if err != nil {
-		return err
-	}
+	n.audit = audit.New(audit.Config{Log: n.Journal, Node: n.cfg.Node.Name, Logger: n.part("audit"), Clock: n.cfg.Clock, Metrics: n.Metrics, Jobs: n.jobs})
 	n.onClose(func(ctx context.Context) { n.warn("audit", n.audit.Close(ctx)) })
 	n.webhooks, err = webhook.New(webhook.Config{
 		Directory: webhook.Registry{From: n.Registry}, Publisher: n.Ingest, Seen: n.buckets.seen.Patient(), Inboxes: registry.Inboxes{Bucket: n.buckets.seen}, Auditor: n.audit,
@@ -212,12 +209,13 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 }
 
 // openAdmin creates the admin page. It calls the API, so openAPI must run first.
-func (n *Node) openAdmin(context.Context) (err error) {
-	n.admin, err = admin.New(admin.Config{
+func (n *Node) openAdmin(context.Context) error {
+	n.admin = admin.New(admin.Config{
 		API: n.api, Sessions: n.sessions, People: n.people, OIDC: n.cfg.API.OIDC, Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("admin"),
 		Clock: n.cfg.Clock,
 	})
-	return n.opened(err, func(ctx context.Context) { n.warn("admin page", n.admin.Shutdown(ctx)) })
+	n.onClose(func(ctx context.Context) { n.warn("admin page", n.admin.Shutdown(ctx)) })
+	return nil
 }
 
 // fullHostname returns this machine's host name if it is fully qualified, and "" otherwise.
@@ -312,20 +310,13 @@ func networks(texts []string) (all []netip.Prefix) {
 }
 
 // openServer starts the HTTP server. All other components must be open.
-func (n *Node) openServer(ctx context.Context) error {
-	strangers, err := access.NewStrangers(access.Source(n.proxies), n.Metrics)
-	if err != nil {
-		return err
-	}
-	n.server, err = edge.New(edge.Config{
-		Addr: n.cfg.HTTP.Addr, AllowPublic: n.cfg.HTTP.AllowPublic,
+func (n *Node) openServer(ctx context.Context) (err error) {
+	n.server = edge.New(edge.Config{
+		Addr:   n.cfg.HTTP.Addr,
 		Mounts: []edge.Mount{n.webhooks.Mount, n.api.Mount, n.admin.Mount, n.portal.Mount, n.clients.Mount}, WebSocket: n.clients,
 		Gatherer: n.Metrics, Metrics: n.Metrics, Tracer: n.tracer, Checks: n.checks(),
-		MaxConns: n.cfg.WS.MaxClients + otherConns, Strangers: strangers, Logger: n.part("http"),
+		MaxConns: n.cfg.WS.MaxClients + otherConns, Strangers: access.NewStrangers(access.Source(n.proxies), n.Metrics), Logger: n.part("http"),
 	})
-	if err != nil {
-		return err
-	}
 	if n.addr, err = n.server.Start(ctx); err != nil {
 		return fmt.Errorf("http.addr: %w", err)
 	}

@@ -20,21 +20,21 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 	}
 	n.onClose(func(context.Context) { n.sessions.Close() })
 	n.people = &access.People{Sessions: n.sessions, Codes: n.buckets.answers}
-	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
+	n.calendars = portal.NewCalendars(portal.CalendarConfig{
 		Bucket: n.buckets.config, Codes: n.buckets.answers, Weddings: n.System.Weddings(),
 		Owners: n.Registry, Logger: n.part("calendars"), Now: n.cfg.Clock.Now,
 	})
-	return err
+	return nil
 }
 
 // openPortal creates the portal for suppliers and couples. It calls the API and signs WebSocket tokens, so openAPI
 // and openClients must run first.
-func (n *Node) openPortal(_ context.Context) (err error) {
-	n.portal, err = portal.New(portal.Config{
+func (n *Node) openPortal(context.Context) error {
+	n.portal = portal.New(portal.Config{
 		API: n.api, Sessions: n.sessions, Calendars: n.calendars, Codes: n.buckets.answers, Frames: n.cfg.Portal.Frames, Logger: n.part("portal"),
 		URL: n.cfg.Portal.URL, Live: n.clients, PlannerPhone: n.cfg.plannerPhone(), Google: n.googleClient(), Now: n.cfg.Clock.Now,
 	})
-	return err
+	return nil
 }
 
 // googleClient returns the client for Google calendars. It can make requests once openActors has run.

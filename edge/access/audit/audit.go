@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"strconv"
 	"sync"
@@ -12,13 +11,13 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 // Recorder is the record log. Record returns once the record is durable, and deduplicates by msgID.
@@ -36,7 +35,6 @@ type Config struct {
 	Logger  zerolog.Logger
 	Jobs    *job.Supervisor       // optional; supervises the writers
 	Clock   *clock.Clock          // nil is the real time
-	Now     func() time.Time      // default Clock.Now
 	Metrics prometheus.Registerer // optional
 }
 
@@ -68,47 +66,33 @@ type queued struct {
 }
 
 // New returns a Log and starts its writers.
-func New(cfg Config) (*Log, error) {
-	if cfg.Log == nil {
-		return nil, errors.New("audit: Config.Log is missing")
-	}
-	cfg.Queue = cmp.Or(cfg.Queue, defaultQueue)
-	cfg.Writers = cmp.Or(cfg.Writers, 4)
-	if cfg.Queue < 0 || cfg.Writers < 0 {
-		return nil, fmt.Errorf("audit: Queue is %d and Writers is %d; both must be positive", cfg.Queue, cfg.Writers)
-	}
-	if cfg.Now == nil {
-		cfg.Now = cfg.Clock.Now
-	}
-	l := &Log{cfg: cfg, queue: make(chan queued, cfg.Queue), prefix: "aud_" + rand.Text() + ":"}
-	if err := l.register(cfg.Metrics); err != nil {
-		return nil, fmt.Errorf("audit: metrics: %w", err)
-	}
+func New(cfg Config) *Log {
+	l := &Log{cfg: cfg, queue: make(chan queued, cmp.Or(cfg.Queue, defaultQueue)), prefix: "aud_" + rand.Text() + ":"}
+	l.register(promauto.With(cfg.Metrics))
 	ctx, cancel := context.WithCancel(context.Background())
 	l.stop = cancel
-	for range cfg.Writers {
+	for range cmp.Or(cfg.Writers, 4) {
 		l.writers.Go(func() { cfg.Jobs.Loop(ctx, "audit", l.write) })
 	}
-	return l, nil
+	return l
 }
 
-func (l *Log) register(reg prometheus.Registerer) error {
-	l.written = prometheus.NewCounter(prometheus.CounterOpts{
+func (l *Log) register(auto promauto.Factory) {
+	l.written = auto.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_audit_records_total", Help: "Audit records written to the record log.",
 	})
-	l.dropped = prometheus.NewCounter(prometheus.CounterOpts{
+	l.dropped = auto.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_audit_dropped_total", Help: "Audit records lost because the record log was unavailable and the queue was full. Should be 0.",
 	})
-	waiting := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_audit_waiting", Help: "Audit records queued for writing.",
 	}, func() float64 { return float64(len(l.queue)) })
-	return metric.Register(reg, l.written, l.dropped, waiting)
 }
 
 // Audit queues a record and never blocks. A zero At is set to the current time.
 func (l *Log) Audit(a event.Audit) {
 	if a.At.IsZero() {
-		a.At = l.cfg.Now()
+		a.At = l.cfg.Clock.Now()
 	}
 	a.At = a.At.UTC()
 	end := l.cfg.Clock.Begin("writing an audit record")

@@ -69,10 +69,7 @@ func metric(t *testing.T, reg prometheus.Gatherer, name string) float64 {
 func TestRecordsArrive(t *testing.T) {
 	t.Parallel()
 	r, reg := &recorder{}, prometheus.NewRegistry()
-	l, err := audit.New(audit.Config{Log: r, Node: "n1", Metrics: reg})
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := audit.New(audit.Config{Log: r, Node: "n1", Metrics: reg})
 	at := time.Date(2026, 6, 1, 12, 0, 0, 0, time.FixedZone("", 3600))
 	l.Audit(event.Audit{At: at, Actor: "admin:a", Action: "integration.put", Target: "x", Outcome: "ok"})
 	before := time.Now()
@@ -103,10 +100,7 @@ func TestFullLog(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r, reg, out := &recorder{full: true}, prometheus.NewRegistry(), &bytes.Buffer{}
-		l, err := audit.New(audit.Config{Log: r, Queue: 2, Writers: 1, Metrics: reg, Logger: zerolog.New(out)})
-		if err != nil {
-			t.Fatal(err)
-		}
+		l := audit.New(audit.Config{Log: r, Queue: 2, Writers: 1, Metrics: reg, Logger: zerolog.New(out)})
 		l.Audit(event.Audit{Target: "in-hand"})
 		synctest.Wait() // the writer has taken the record
 		l.Audit(event.Audit{Target: "waits-1"})
@@ -138,10 +132,7 @@ func TestFullLog(t *testing.T) {
 func TestCloseWithExpiredContext(t *testing.T) {
 	t.Parallel()
 	r, reg := &recorder{full: true}, prometheus.NewRegistry()
-	l, err := audit.New(audit.Config{Log: r, Writers: 1, Metrics: reg})
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := audit.New(audit.Config{Log: r, Writers: 1, Metrics: reg})
 	for range 3 {
 		l.Audit(event.Audit{})
 	}
@@ -152,23 +143,5 @@ func TestCloseWithExpiredContext(t *testing.T) {
 	}
 	if n := metric(t, reg, "wedsync_audit_dropped_total"); n != 3 {
 		t.Errorf("%v are counted as lost", n)
-	}
-}
-
-func TestConfig(t *testing.T) {
-	t.Parallel()
-	for _, cfg := range []audit.Config{{}, {Log: &recorder{}, Queue: -1}, {Log: &recorder{}, Writers: -1}} {
-		if _, err := audit.New(cfg); err == nil {
-			t.Errorf("%+v is taken", cfg)
-		}
-	}
-	reg := prometheus.NewRegistry()
-	l, err := audit.New(audit.Config{Log: &recorder{}, Metrics: reg})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close(context.Background()) }()
-	if _, err := audit.New(audit.Config{Log: &recorder{}, Metrics: reg}); err == nil {
-		t.Error("metrics registered twice")
 	}
 }

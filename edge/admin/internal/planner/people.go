@@ -14,9 +14,6 @@ import (
 )
 
 func (h *Handler) routePeople(s *site.Router) {
-	if s.Server.Config.People == nil {
-		return
-	}
 	s.Page(site.Page{Path: site.PeoplePath, Name: "People", Icon: "person", Scope: access.PeopleWrite, Show: func(v *site.Visit) (site.Screen, error) {
 		all, err := op.Items(v.Keys.People(v.Context(), op.Everything()))
 		slices.SortStableFunc(all, func(a, b access.Key) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })

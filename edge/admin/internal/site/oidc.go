@@ -44,7 +44,7 @@ func (srv *Server) relyingParty(r *http.Request, flow url.Values) (context.Conte
 	}
 	return ctx, &oauth2.Config{
 		ClientID: c.ClientID, ClientSecret: c.ClientSecret.Reveal(), Endpoint: srv.provider.Load().Endpoint(), Scopes: []string{"openid", "email"},
-		RedirectURL: cmp.Or(flow.Get("redirect"), OriginOf(r)+callbackPath), // an earlier release stores none
+		RedirectURL: flow.Get("redirect"),
 	}, nil
 }
 

@@ -149,8 +149,8 @@ func (s *Router) Answer(w http.ResponseWriter, v *Visit, component func(*Visit) 
 
 // open checks the page's scope and builds its screen. A planner's page reads each wedding from the log only once.
 func (p *Page) open(v *Visit) (Screen, error) {
-	if weddings := v.Server.Config.API.StoredWeddings(); weddings != nil && p.Planners {
-		v.Request = v.WithContext(weddings.WithReadCache(v.Context()))
+	if p.Planners {
+		v.Request = v.WithContext(v.Server.Config.API.StoredWeddings().WithReadCache(v.Context()))
 	}
 	switch err := p.refusal(v); {
 	case err == nil:

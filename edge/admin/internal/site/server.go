@@ -5,7 +5,6 @@ package site
 import (
 	"context"
 	"embed"
-	"errors"
 	"net/http"
 	"net/netip"
 	"sync/atomic"
@@ -21,17 +20,16 @@ import (
 	"github.com/wedsync/wedsync/edge/internal/window"
 )
 
-// Config has the fields of admin.Config, which documents them.
+// Config configures a [Server].
 type Config struct {
-	API      *api.API
+	API      *api.API // must be mounted before the admin page serves requests
 	Sessions *access.Sessions
-	People   *access.People
+	People   *access.People // the same as the API's
 	OIDC     OIDCConfig
-	Node     string
-	Version  string
+	Node     string // name of this node
+	Version  string // release version, shown in the navigation
 	Logger   zerolog.Logger
-	Clock    *nodeclock.Clock
-	Now      func() time.Time
+	Clock    *nodeclock.Clock // nil is the real time
 }
 
 // Server serves /admin. It is safe for concurrent use.
@@ -49,17 +47,11 @@ type Server struct {
 	provider   atomic.Pointer[oidc.Provider]
 }
 
-// New returns a server without pages. static has the folder of assets. It fails if a required field of cfg is missing.
-func New(cfg Config, static embed.FS) (*Server, error) {
-	if cfg.API == nil || cfg.Sessions == nil {
-		return nil, errors.New("admin: Config.API and Sessions are required")
-	}
-	if cfg.Now == nil {
-		cfg.Now = cfg.Clock.Now
-	}
+// New returns a server without pages. static has the folder of assets.
+func New(cfg Config, static embed.FS) *Server {
 	srv := &Server{Config: cfg, Assets: loadAssets(static), live: newLive(cfg.Logger), same: http.NewCrossOriginProtection(), codes: window.New[netip.Addr](time.Hour)}
 	srv.same.SetDenyHandler(http.HandlerFunc(srv.refuseOrigin))
-	return srv, nil
+	return srv
 }
 
 // Mount registers the routes for sessions and assets on mux. It returns the router with which to register the pages.

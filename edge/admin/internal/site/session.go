@@ -113,9 +113,7 @@ func (srv *Server) routeSessions() {
 		}
 		srv.signIn(w, r, strings.TrimSpace(r.PostFormValue("key")))
 	})
-	if srv.Config.People != nil {
-		srv.routeSignIn(handle)
-	}
+	srv.routeSignIn(handle)
 	handle("GET "+enterPath, srv.enter)
 	handle("POST /admin/sign-out", srv.signOut)
 	handle("POST /admin/theme", srv.setTheme)
@@ -137,7 +135,7 @@ type signInLink struct {
 
 // SignInLink returns the path of a link that signs in with an API key, once and within an hour. It replaces an earlier link.
 func (srv *Server) SignInLink(key string) string {
-	link := &signInLink{rand.Text(), key, srv.Config.Now().Add(time.Hour)}
+	link := &signInLink{rand.Text(), key, srv.Config.Clock.Now().Add(time.Hour)}
 	srv.link.Store(link)
 	return enterPath + "?link=" + link.token
 }
@@ -147,7 +145,7 @@ func (srv *Server) enter(w http.ResponseWriter, r *http.Request) {
 	link := srv.link.Load()
 	spend := func() bool {
 		matches := subtle.ConstantTimeCompare([]byte(r.FormValue("link")), []byte(link.token)) == 1
-		return matches && srv.Config.Now().Before(link.until) && srv.link.CompareAndSwap(link, nil)
+		return matches && srv.Config.Clock.Now().Before(link.until) && srv.link.CompareAndSwap(link, nil)
 	}
 	if isGet && r.FormValue("person") != "" {
 		srv.enterAs(w, r, r.FormValue("person"))

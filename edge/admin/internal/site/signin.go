@@ -65,9 +65,9 @@ func rememberAttempt(w http.ResponseWriter, r *http.Request, attempt access.Atte
 
 // beginAttempt counts an attempt toward the hourly limits, and gives it the browser's secret.
 func (srv *Server) beginAttempt(r *http.Request, attempt *access.Attempt) error {
-	allowed, _ := srv.codes.Allow(window.Network(srv.Config.API.SourceOf(r)), codesPerSource, srv.Config.Now())
+	allowed, _ := srv.codes.Allow(window.Network(srv.Config.API.SourceOf(r)), codesPerSource, srv.Config.Clock.Now())
 	if allowed {
-		allowed, _ = srv.codes.Allow(netip.IPv4Unspecified(), codesPerNode, srv.Config.Now())
+		allowed, _ = srv.codes.Allow(netip.IPv4Unspecified(), codesPerNode, srv.Config.Clock.Now())
 	}
 	if !allowed {
 		return access.ErrTooManyCodes

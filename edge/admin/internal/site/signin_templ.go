@@ -78,7 +78,7 @@ func signIn(srv *Server, r *http.Request, wrong, hint string) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		to, codes, provider := r.FormValue("to"), srv.Config.People != nil && srv.Config.API.Keys.MailAccount() != "" && srv.Config.People.Any(), srv.Config.OIDC.Issuer != ""
+		to, codes, provider := r.FormValue("to"), srv.Config.API.Keys.MailAccount() != "" && srv.Config.People.Any(), srv.Config.OIDC.Issuer != ""
 		keyWrong := r.Method == http.MethodPost && r.URL.Path == signInPath
 		templ_7745c5c3_Var3 := templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 			templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

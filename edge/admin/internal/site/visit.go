@@ -53,7 +53,7 @@ func (v *Visit) RequirePlanner() error {
 }
 
 // Now returns the node's time.
-func (v *Visit) Now() time.Time { return v.Server.Config.Now() }
+func (v *Visit) Now() time.Time { return v.Server.Config.Clock.Now() }
 
 // Query returns a query parameter.
 func (v *Visit) Query(name string) string { return v.URL.Query().Get(name) }
