@@ -14,8 +14,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // The roles of people.
@@ -202,26 +203,15 @@ func (c *sentCode) excludes(k *cachedKey) bool {
 
 // modify stores a record as edit leaves it, unless edit fails. It repeats if another request has changed the record.
 func modify[T any](ctx context.Context, bucket *buckets.Bucket, key string, edit func(*T) error) error {
-	for {
-		value, err := bucket.Get(ctx, key)
-		if err != nil && !errors.Is(err, journal.ErrNotFound) {
-			return err
-		}
+	_, err := logops.Change(ctx, bucket, key, func(stored stream.Value) ([]byte, error) {
 		var record T
-		_ = json.Unmarshal(value.Data, &record) // a missing record is the zero value
+		_ = json.Unmarshal(stored.Data, &record) // a missing record is the zero value
 		if err := edit(&record); err != nil {
-			return err
+			return nil, err
 		}
-		data, _ := json.Marshal(record) // cannot fail
-		if value.Revision == 0 {
-			_, err = bucket.Create(ctx, key, data)
-		} else {
-			_, err = bucket.Update(ctx, key, data, value.Revision)
-		}
-		if !errors.Is(err, journal.ErrConflict) {
-			return err
-		}
-	}
+		return json.Marshal(record)
+	})
+	return err
 }
 
 // changeCodes is like modify, for an address's codes of the last hour.

@@ -3,6 +3,7 @@ package portal
 import (
 	"crypto/rand"
 	"crypto/subtle"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math/big"
@@ -64,7 +65,12 @@ func (p *Portal) pendingOf(v *visit) (found pendingContact, err error) {
 // savePending stores a pending contact. It fails if another request changed the record since it was read.
 func (p *Portal) savePending(v *visit, one *pendingContact) (err error) {
 	one.V = event.Version
-	one.revision, err = save(v.Context(), p.cfg.Codes, v.codeKey(), one, one.revision)
+	data, _ := json.Marshal(one) // cannot fail
+	if one.revision == 0 {
+		one.revision, err = p.cfg.Codes.Create(v.Context(), v.codeKey(), data)
+	} else {
+		one.revision, err = p.cfg.Codes.Update(v.Context(), v.codeKey(), data, one.revision)
+	}
 	return err
 }
 

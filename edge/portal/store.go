@@ -8,6 +8,8 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // read decodes a key's value and returns its revision, even if the value is invalid. A missing key has the revision 0.
@@ -22,31 +24,20 @@ func read(ctx context.Context, bucket *buckets.Bucket, key string, into any) (re
 	return 0, err
 }
 
-// save writes a key that is at the given revision, or creates it if the revision is 0.
-func save(ctx context.Context, bucket *buckets.Bucket, key string, value any, revision uint64) (uint64, error) {
-	data, _ := json.Marshal(value) // the callers' values always encode
-	if revision == 0 {
-		return bucket.Create(ctx, key, data)
-	}
-	return bucket.Update(ctx, key, data, revision)
-}
-
 // modify applies edit to a key's value, or to the zero value, and stores the result if edit returns true. After a concurrent
 // update, it tries again.
-func modify[T any](ctx context.Context, bucket *buckets.Bucket, key string, edit func(*T) (bool, error)) (*T, error) {
-	for {
-		value := new(T)
-		revision, err := read(ctx, bucket, key, value)
-		if err != nil {
+func modify[T any](ctx context.Context, bucket *buckets.Bucket, key string, edit func(*T) (bool, error)) (value *T, err error) {
+	_, err = logops.Change(ctx, bucket, key, func(stored stream.Value) ([]byte, error) {
+		value = new(T)
+		if err := json.Unmarshal(stored.Data, value); err != nil && stored.Revision > 0 {
 			return nil, err
 		}
 		if changed, err := edit(value); err != nil || !changed {
-			return value, err
+			return nil, err
 		}
-		if _, err = save(ctx, bucket, key, value, revision); !errors.Is(err, journal.ErrConflict) || ctx.Err() != nil {
-			return value, err
-		}
-	}
+		return json.Marshal(value)
+	})
+	return value, err
 }
 
 // each calls do for every value whose key has the prefix, and passes the rest of the key.
