@@ -155,7 +155,8 @@ func (v *visit) connectGoogle() error {
 	}
 	secrets := map[string]event.Secret{"refresh_token": grant.Refresh}
 	if grant.CalendarID == former {
-		if err = cmp.Or(op.Err(v.Integrations.SetSecrets(ctx, integrations.SecretsInput{ID: card.system.ID, Body: secrets})), v.tryNow(&system{Integration: *card.system})); err == nil {
+		_, err = v.Integrations.SetSecrets(ctx, integrations.SecretsInput{ID: card.system.ID, Body: secrets})
+		if err = cmp.Or(err, v.tryNow(&system{Integration: *card.system})); err == nil {
 			_, err = v.Deliveries.ReplayMany(ctx, op.BodyOf(deliveries.ReplayManyInputBody{DeadFilter: deliveries.DeadFilter{Integration: card.system.ID}, Limit: lettersShown}))
 		}
 		return err
@@ -169,7 +170,7 @@ func (v *visit) connectGoogle() error {
 		made, err = v.Integrations.Create(ctx, op.BodyOf(integrations.Integration{Vendor: gcal.Vendor, Settings: settings}))
 	}
 	if err == nil {
-		err = op.Err(v.Integrations.SetSecrets(ctx, integrations.SecretsInput{ID: made.ID, Body: secrets}))
+		_, err = v.Integrations.SetSecrets(ctx, integrations.SecretsInput{ID: made.ID, Body: secrets})
 	}
 	if err == nil {
 		err = v.applyPreferences(made.ID, calendarPreferences())

@@ -10,7 +10,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
-	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/integrations"
 )
@@ -96,9 +95,8 @@ func (p *Portal) showContactsWith(v *visit, status int, form contactForm) (http.
 	if err != nil {
 		return nil, err
 	}
-	healths, _ := op.Items(v.Integrations.Healths(v.Context(), integrations.HealthFilter{Limit: op.NoLimit})) // the page is still useful without health data
 	unmapped := map[string]bool{}
-	for _, h := range healths {
+	for _, h := range v.healths() {
 		unmapped[h.Integration] = h.Condition == event.ConditionUnmapped
 	}
 	waiting, err := p.pendingOf(v)

@@ -197,8 +197,6 @@ func logUnavailable(err error) *problem.Problem {
 
 // observe reports a problem to the server's log and metrics, and returns its status.
 func observe(w http.ResponseWriter, p *problem.Problem) int {
-	if o, ok := w.(problem.Observer); ok {
-		o.Observe(p)
-	}
+	p.Notify(w)
 	return p.Status
 }

@@ -81,6 +81,12 @@ func (v *visit) systems() ([]integrations.Integration, error) {
 	return op.Items(v.Integrations.List(v.Context(), integrations.Filter{Limit: 1000}))
 }
 
+// healths returns the health of the guest's integrations. It ignores errors, because pages are still useful without it.
+func (v *visit) healths() []event.Health {
+	page, _ := v.Integrations.Healths(v.Context(), integrations.HealthFilter{Limit: op.NoLimit})
+	return page.Items
+}
+
 // systemName returns an integration's display name.
 func systemName(in *integrations.Integration) string {
 	name := cmp.Or(vendors.Describe(in.Vendor).Name, in.Vendor)
@@ -107,7 +113,7 @@ func (v *visit) sentList(all []integrations.Integration) (list []update, next st
 	}
 	seen := map[string]bool{}
 	if after == "" {
-		waiting, _, _ := op.Paged(v.Deliveries.FindWaiting(v.Context(), deliveries.WaitingFilter{Paging: op.Paging{Limit: sentShown}})) // on error, still show the finished ones
+		waiting, _ := op.Items(v.Deliveries.FindWaiting(v.Context(), deliveries.WaitingFilter{Paging: op.Paging{Limit: sentShown}})) // on error, still show the finished ones
 		for _, w := range waiting {
 			seen[w.ID] = true
 			list = append(list, update{

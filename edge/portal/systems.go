@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/internal/guides"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -84,12 +85,8 @@ func refuses(in *integrations.Integration, h *event.Health) bool {
 
 // needAttention returns the IDs of the systems that the guest should check.
 func (v *visit) needAttention(all []integrations.Integration) []string {
-	var ids []string
-	for _, t := range v.troubles(all) {
-		ids = append(ids, t.id)
-	}
-	healths, _ := op.Items(v.Integrations.Healths(v.Context(), integrations.HealthFilter{Limit: op.NoLimit})) // the page is still useful without health data
-	for _, h := range healths {
+	ids := lists.Map(v.troubles(all), func(t trouble) string { return t.id })
+	for _, h := range v.healths() {
 		if slices.ContainsFunc(all, func(in integrations.Integration) bool { return in.ID == h.Integration && refuses(&in, &h) }) {
 			ids = append(ids, h.Integration)
 		}
@@ -144,7 +141,7 @@ func (v *visit) configure(in integrations.Integration, given integrations.Checke
 		_, err = v.Integrations.Put(v.Context(), integrations.PutInput{ID: in.ID, Body: in})
 	}
 	if err == nil && len(given.Secrets) > 0 {
-		err = op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: in.ID, Body: given.Secrets}))
+		_, err = v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: in.ID, Body: given.Secrets})
 	}
 	return err
 }
@@ -162,7 +159,8 @@ func (p *Portal) connect(v *visit) (http.Handler, error) {
 	}
 	var made integrations.Integration
 	if err == nil {
-		made, err = v.Integrations.Create(op.WithFormToken(v.Context(), s.form), op.BodyOf(integrations.Integration{Vendor: d.Vendor, Category: cmp.Or(d.Category, event.ProjectManagement), Settings: given.Settings}))
+		in := integrations.Integration{Vendor: d.Vendor, Category: cmp.Or(d.Category, event.ProjectManagement), Settings: given.Settings}
+		made, err = v.Integrations.Create(op.WithFormToken(v.Context(), s.form), op.BodyOf(in))
 	}
 	if err == nil {
 		err = v.configure(made, given)
@@ -215,7 +213,7 @@ func changeSystem(v *visit, s *system) error {
 // tryNow retries a system's pending deliveries immediately.
 func (v *visit) tryNow(s *system) error {
 	if s.Paused != nil && !s.Paused.Wanted() { // never lift a pause that an admin set
-		if err := op.Err(v.Integrations.Resume(v.Context(), integrations.Ref{ID: s.ID})); err != nil {
+		if _, err := v.Integrations.Resume(v.Context(), integrations.Ref{ID: s.ID}); err != nil {
 			return err
 		}
 	}
@@ -230,7 +228,8 @@ func tryAgainNow(v *visit, s *system) error {
 // makeSecret generates a secret and shows it. A reload shows the same one. The previous secret keeps working until the next rotation.
 func makeSecret(v *visit, s *system) (err error) {
 	s.name = v.PathValue("name")
-	if s.made, err = v.Integrations.RotateSecret(op.WithFormToken(v.Context(), v.PostFormValue("rotation")), integrations.RotateInput{ID: s.ID, Name: s.name}); err == nil {
+	ctx := op.WithFormToken(v.Context(), v.PostFormValue("rotation"))
+	if s.made, err = v.Integrations.RotateSecret(ctx, integrations.RotateInput{ID: s.ID, Name: s.name}); err == nil {
 		s.Problems = fixable(&s.desc, s.Problems)
 	}
 	return err

@@ -134,6 +134,13 @@ func Of(err error) *Problem {
 // count problems.
 type Observer interface{ Observe(*Problem) }
 
+// Notify passes the problem to w, if that is an [Observer]. Handlers that render their own error page call it.
+func (p *Problem) Notify(w http.ResponseWriter) {
+	if o, ok := w.(Observer); ok {
+		o.Observe(p)
+	}
+}
+
 // Write responds with the problem for err. It must be called before anything else is written to w.
 func Write(w http.ResponseWriter, r *http.Request, err error) {
 	p := Of(err).For(w, r)
@@ -159,9 +166,7 @@ func (p *Problem) For(w http.ResponseWriter, r *http.Request) *Problem {
 	}
 	q.RequestID = w.Header().Get(RequestIDHeader)
 	q.TraceID = event.TraceID(r.Header.Get(TraceHeader))
-	if o, ok := w.(Observer); ok {
-		o.Observe(&q)
-	}
+	q.Notify(w)
 	return &q
 }
 

@@ -27,6 +27,8 @@ func (*Handler) routeAgencies(s *site.Router) {
 		if err != nil {
 			return nil, err
 		}
-		return site.GoTo(agenciesPath), op.Err(v.Settings.PatchAgency(v.Context(), settings.PatchAgencyInput{ID: v.PostFormValue("id"), Body: settings.Change{"name": v.PostFormValue("name")}}))
+		change := settings.Change{"name": v.PostFormValue("name")}
+		_, err = v.Settings.PatchAgency(v.Context(), settings.PatchAgencyInput{ID: v.PostFormValue("id"), Body: change})
+		return site.GoTo(agenciesPath), err
 	})
 }

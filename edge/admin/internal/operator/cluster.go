@@ -34,7 +34,7 @@ func (h *Handler) routeCluster(s *site.Router) {
 	})
 }
 
-// Values of api.Member's State, Roles and Log fields.
+// Values of nodes.Member's State, Roles and Log fields.
 const (
 	nodeUp       = "up"
 	nodeMissing  = "missing"

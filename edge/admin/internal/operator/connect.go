@@ -86,8 +86,7 @@ func pathVendor(v *site.Visit) (contract.Description, error) {
 }
 
 func (h *Handler) checkNew(v *site.Visit, d contract.Description) (templ.Component, error) {
-	wrong, err := v.Integrations.Check(v.Context(), integrations.Checked{Vendor: d.Vendor, Settings: integrations.SettingsOf(v.PostForm, d.Settings), Secrets: integrations.SecretsOf(v.PostForm, d.Secrets)})
-	return fieldErrors(d, wrong), err
+	return checkForm(v, d, integrations.Checked{Vendor: d.Vendor})
 }
 
 // create validates the form and stores a paused integration.
@@ -118,7 +117,7 @@ func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component
 		return nil, err
 	}
 	if len(secrets) > 0 {
-		if err := op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: made.ID, Body: secrets})); err != nil {
+		if _, err := v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: made.ID, Body: secrets}); err != nil {
 			return nil, err
 		}
 	}
@@ -202,5 +201,6 @@ func (h *Handler) switchOn(v *site.Visit, x *integrationView) (templ.Component, 
 			return nil, err
 		}
 	}
-	return site.GoTo(site.IntegrationURL(x.ID)), op.Err(v.Integrations.Resume(v.Context(), integrations.Ref{ID: x.ID}))
+	_, err := v.Integrations.Resume(v.Context(), integrations.Ref{ID: x.ID})
+	return site.GoTo(site.IntegrationURL(x.ID)), err
 }

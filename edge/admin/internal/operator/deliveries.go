@@ -232,18 +232,11 @@ func (x *deliveriesView) findFinished(h *Handler, v *site.Visit, s deliveries.Fi
 // finishedEvery is how long a page of finished deliveries is cached.
 const finishedEvery = 2 * time.Second
 
-type finishedPage struct {
-	rows []analytics.DeliveryRow
-	next string
-}
-
 // finishedDeliveries queries finished deliveries. Viewers of the same list share one query.
 func (h *Handler) finishedDeliveries(v *site.Visit, s deliveries.Filter) ([]analytics.DeliveryRow, string, error) {
-	p, err := h.finished.GetKeyed(selection{s}.url(), v, finishedEvery, func(v *site.Visit) (p finishedPage, err error) {
-		p.rows, p.next, err = op.Paged(v.Deliveries.Find(v.Context(), s))
-		return p, err
-	})
-	return p.rows, p.next, err
+	return op.Paged(h.finished.GetKeyed(selection{s}.url(), v, finishedEvery, func(v *site.Visit) (op.Page[analytics.DeliveryRow], error) {
+		return v.Deliveries.Find(v.Context(), s)
+	}))
 }
 
 // A search for a couple shows one list, so that finished deliveries cannot hide what has not arrived.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/channels"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
@@ -62,10 +62,7 @@ func giveUp(v *site.Visit) (templ.Component, error) {
 }
 
 // personal reports whether the delivery is a message to a person. Such a message cannot be rebuilt from its event.
-func (d *deliveryView) personal() bool {
-	vendor, err := adapter.Lookup(d.first.Vendor)
-	return err == nil && vendor.Describe().Reach.Personal()
-}
+func (d *deliveryView) personal() bool { return vendors.Describe(d.first.Vendor).Reach.Personal() }
 
 // lookBack is how many of a channel's latest events are searched for a delivery's event.
 const lookBack = 1000

@@ -91,9 +91,7 @@ func writeList[T any](v *site.Visit, out *csvResponse, table export.Table[T], pa
 		items, next, err := pages(ctx, after)
 		if err != nil && out.begun { // the text goes into the file, so it must not include the internal cause
 			p := problem.Of(err)
-			if o, ok := out.w.(problem.Observer); ok {
-				o.Observe(p)
-			}
+			p.Notify(out.w)
 			err = errors.New(p.Detail)
 		}
 		return items, next, err

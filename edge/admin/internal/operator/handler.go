@@ -2,13 +2,15 @@
 package operator
 
 import (
+	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/op"
 )
 
 // Handler serves the operator's pages, and caches the queries that they share. The zero value is ready to use.
 type Handler struct {
-	finished site.Cache[finishedPage]
+	finished site.Cache[op.Page[analytics.DeliveryRow]]
 	paces    site.Cache[pace]
 	tables   site.Cache[*objectives]
 }

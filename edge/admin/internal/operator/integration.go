@@ -30,19 +30,24 @@ func (h *Handler) routeIntegration(s *site.Router) {
 		return testResult(attempt), err
 	})
 	s.Act(integrationPath+"/pause", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Paused. Deliveries stay pending until you resume the integration."), op.Err(v.Integrations.Pause(v.Context(), integrations.PauseInput{ID: v.PathValue("id"), Body: integrations.PauseInputBody{Reason: strings.TrimSpace(v.PostFormValue("reason"))}}))
+		body := integrations.PauseInputBody{Reason: strings.TrimSpace(v.PostFormValue("reason"))}
+		_, err := v.Integrations.Pause(v.Context(), integrations.PauseInput{ID: v.PathValue("id"), Body: body})
+		return site.Done("Paused. Deliveries stay pending until you resume the integration."), err
 	})
 	s.Act(integrationPath+"/resume", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Resumed. Pending deliveries are sent oldest first."), op.Err(v.Integrations.Resume(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
+		_, err := v.Integrations.Resume(v.Context(), pathRef(v))
+		return site.Done("Resumed. Pending deliveries are sent oldest first."), err
 	})
 	s.Act(integrationPath+"/reset-breaker", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Retrying pending deliveries now."), op.Err(v.Integrations.ResetBreaker(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
+		_, err := v.Integrations.ResetBreaker(v.Context(), pathRef(v))
+		return site.Done("Retrying pending deliveries now."), err
 	})
 	s.Act(integrationPath+"/delete", func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(site.HomePath), v.Integrations.Delete(v.Context(), integrations.Ref{ID: v.PathValue("id")})
+		return site.GoTo(site.HomePath), v.Integrations.Delete(v.Context(), pathRef(v))
 	})
 	s.Act(integrationPath+"/reinstate", func(v *site.Visit) (templ.Component, error) {
-		return site.Done("Reinstated. The integration is active again."), op.Err(v.Integrations.Reinstate(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
+		_, err := v.Integrations.Reinstate(v.Context(), pathRef(v))
+		return site.Done("Reinstated. The integration is active again."), err
 	})
 }
 

@@ -115,7 +115,7 @@ func findObjectives(v *site.Visit) (*objectives, error) {
 	o.draw(&series)
 	what := o.selection()
 	what.Limit = failures
-	o.bad, _, err = op.Paged(v.Deliveries.Find(v.Context(), what.Filter))
+	o.bad, err = op.Items(v.Deliveries.Find(v.Context(), what.Filter))
 	return o, err
 }
 

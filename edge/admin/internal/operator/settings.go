@@ -19,13 +19,17 @@ func (h *Handler) routeSettings(s *site.Router) {
 	s.Act(integrationPath+"/settings", site.About(pathIntegration, h.saveSettings))
 	s.Act(integrationPath+"/secrets/{name}/rotate", h.rotateSecret)
 	s.Act(integrationPath+"/secrets/retire", func(v *site.Visit) (templ.Component, error) {
-		return retired(), op.Err(v.Integrations.RetireSecrets(v.Context(), integrations.Ref{ID: v.PathValue("id")}))
+		_, err := v.Integrations.RetireSecrets(v.Context(), pathRef(v))
+		return retired(), err
 	})
 }
 
+// pathRef refers to the integration in the path.
+func pathRef(v *site.Visit) integrations.Ref { return integrations.Ref{ID: v.PathValue("id")} }
+
 // pathIntegration returns the integration in the path, with its vendor's description.
 func pathIntegration(v *site.Visit) (*integrationView, error) {
-	in, err := v.Integrations.Get(v.Context(), integrations.Ref{ID: v.PathValue("id")})
+	in, err := v.Integrations.Get(v.Context(), pathRef(v))
 	if err != nil {
 		return nil, err
 	}
@@ -35,8 +39,13 @@ func pathIntegration(v *site.Visit) (*integrationView, error) {
 
 // checkSettings validates the form and shows each error next to its field.
 func (h *Handler) checkSettings(v *site.Visit, x *integrationView) (templ.Component, error) {
-	d := x.vendor
-	wrong, err := v.Integrations.Check(v.Context(), integrations.Checked{ID: x.ID, Settings: integrations.SettingsOf(v.PostForm, d.Settings), Secrets: integrations.SecretsOf(v.PostForm, d.Secrets)})
+	return checkForm(v, x.vendor, integrations.Checked{ID: x.ID})
+}
+
+// checkForm validates the form's settings and secrets for the integration or the vendor that given names.
+func checkForm(v *site.Visit, d contract.Description, given integrations.Checked) (templ.Component, error) {
+	given.Settings, given.Secrets = integrations.SettingsOf(v.PostForm, d.Settings), integrations.SecretsOf(v.PostForm, d.Secrets)
+	wrong, err := v.Integrations.Check(v.Context(), given)
 	return fieldErrors(d, wrong), err
 }
 
@@ -63,7 +72,7 @@ func (h *Handler) saveSettings(v *site.Visit, x *integrationView) (_ templ.Compo
 	}
 	secrets := integrations.SecretsOf(v.PostForm, d.Secrets)
 	if len(secrets) > 0 {
-		if err := op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: in.ID, Body: secrets})); err != nil {
+		if _, err := v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: in.ID, Body: secrets}); err != nil {
 			return nil, err
 		}
 		if stored, err = v.Integrations.Get(v.Context(), integrations.Ref{ID: in.ID}); err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/weddings"
 )
@@ -19,14 +18,19 @@ import (
 // routeConflicts adds the buttons of a wedding's conflicts and problems.
 func (h *Handler) routeConflicts(s *site.Router) {
 	s.Act(site.WeddingPath+"{id}/undo", func(v *site.Visit) (templ.Component, error) {
-		err := op.Err(v.Weddings.UndoConflict(v.Context(), weddings.SettleInput{ID: v.PathValue("id"), Fact: v.PostFormValue("fact"), Value: v.PostFormValue("value")}))
+		_, err := v.Weddings.UndoConflict(v.Context(), settlement(v))
 		return settled("Change undone. Everyone is being told.", err)
 	})
 	s.Act(site.WeddingPath+"{id}/accept", func(v *site.Visit) (templ.Component, error) {
-		err := op.Err(v.Weddings.AcceptProposal(v.Context(), weddings.SettleInput{ID: v.PathValue("id"), Fact: v.PostFormValue("fact"), Value: v.PostFormValue("value")}))
+		_, err := v.Weddings.AcceptProposal(v.Context(), settlement(v))
 		return settled("Proposal accepted. Everyone is being told.", err)
 	})
 	s.Act(site.WeddingPath+"{id}/dismiss", h.dismissConflict)
+}
+
+// settlement reads the form of a conflict's button.
+func settlement(v *site.Visit) weddings.SettleInput {
+	return weddings.SettleInput{ID: v.PathValue("id"), Fact: v.PostFormValue("fact"), Value: v.PostFormValue("value")}
 }
 
 // dismissConflict dismisses a problem, a conflict, or all parts of a proposal.

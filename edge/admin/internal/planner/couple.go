@@ -33,7 +33,7 @@ func (*Handler) saveCouple(v *site.Visit, x *weddingView) (templ.Component, erro
 			addresses, inputs = append(addresses, text), append(inputs, name)
 		}
 	}
-	err := op.Err(v.Participants.PutCouple(v.Context(), op.ForWedding(x.ID, participants.CoupleAddresses{Addresses: addresses})))
+	_, err := v.Participants.PutCouple(v.Context(), op.ForWedding(x.ID, participants.CoupleAddresses{Addresses: addresses}))
 	if err == nil {
 		return site.AsNotice{Component: site.Done("The couple’s addresses are saved.")}, nil
 	}

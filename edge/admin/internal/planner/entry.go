@@ -26,7 +26,8 @@ func (h *Handler) routeEntries(s *site.Router) {
 	s.Act(site.WeddingsPath+"/new/{id}", site.ForPlanners(h.addWedding))
 	s.Part(site.WeddingPath+"{id}/choose/{purpose}", site.About(pathWedding, h.chooseWedding))
 	s.Act(site.WeddingPath+"{id}/merge", func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(site.WeddingURL(v.PathValue("id"))), v.Weddings.Merge(v.Context(), op.ForWedding(v.PathValue("id"), weddings.MergeInputBody{Duplicate: v.PostFormValue("other")}))
+		id, body := v.PathValue("id"), weddings.MergeInputBody{Duplicate: v.PostFormValue("other")}
+		return site.GoTo(site.WeddingURL(id)), v.Weddings.Merge(v.Context(), op.ForWedding(id, body))
 	})
 	s.Part(site.WeddingPath+"{id}/postpone", site.About(pathWedding, func(_ *site.Visit, x *weddingView) (templ.Component, error) { return postponeDialog(x), nil }))
 	s.Part(site.WeddingPath+"{id}/delete", site.About(pathWedding, func(v *site.Visit, x *weddingView) (templ.Component, error) {
@@ -44,7 +45,7 @@ func (*Handler) addWedding(v *site.Visit) (templ.Component, error) {
 		return nil, err
 	}
 	if day := v.PostFormValue(facts.Start); day != "" {
-		same, _, _ := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Name: v.PostFormValue(facts.Couple), From: day, To: day})) // the API checks the date below
+		same, _ := op.Items(v.Weddings.Find(v.Context(), weddings.Filter{Name: v.PostFormValue(facts.Couple), From: day, To: day})) // the API checks the date below
 		if len(same) > 0 && same[0].ID != v.PathValue("id") {
 			return nil, site.WrongField(problem.FieldInvalid, facts.Couple, same[0].Couple+" already have a wedding on that day; open it from the list, or add their surnames")
 		}
@@ -58,13 +59,14 @@ func (*Handler) chooseWedding(v *site.Visit, x *weddingView) (templ.Component, e
 	merge, sought := v.PathValue("purpose") == "merge", weddings.Filter{Name: v.Trimmed("q"), Limit: 8}
 	if day := x.inputs().Get(facts.Start); sought.Name == "" && merge {
 		sought.From, sought.To = day, day
-		if duplicates, _ := op.Items(v.Weddings.Twins(v.Context(), op.Wedding{ID: x.ID})); len(duplicates) > 0 && !strings.HasPrefix(duplicates[0].Start, day) { // after an error, the planner searches
+		duplicates, _ := op.Items(v.Weddings.Twins(v.Context(), op.Wedding{ID: x.ID})) // after an error, the planner searches
+		if len(duplicates) > 0 && !strings.HasPrefix(duplicates[0].Start, day) {
 			sought = weddings.Filter{Name: duplicates[0].Couple, Limit: sought.Limit}
 		}
 	} else if sought.Name == "" {
 		sought.From = dateOf(v, -30)
 	}
-	found, _, err := op.Paged(v.Weddings.Find(v.Context(), sought))
+	found, err := op.Items(v.Weddings.Find(v.Context(), sought))
 	if found = slices.DeleteFunc(found, func(w weddings.FoundWedding) bool { return w.ID == x.ID }); v.URL.Query().Has("q") {
 		return weddingChoices(found), err
 	}

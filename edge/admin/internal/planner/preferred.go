@@ -7,7 +7,6 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/directory"
 )
 
@@ -30,5 +29,6 @@ func preferredCard(v *site.Visit, id string) templ.Component {
 
 func (*Handler) savePreferred(v *site.Visit) (templ.Component, error) {
 	change := directory.ContactChange{Prefers: new(v.PostFormValue("prefers"))}
-	return site.Done("Saved. It applies to all of their weddings."), op.Err(v.Directory.Change(v.Context(), directory.ChangeInput{ID: v.FormValue("contact"), Body: change}))
+	_, err := v.Directory.Change(v.Context(), directory.ChangeInput{ID: v.FormValue("contact"), Body: change})
+	return site.Done("Saved. It applies to all of their weddings."), err
 }

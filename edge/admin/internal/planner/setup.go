@@ -30,7 +30,7 @@ func (h *Handler) routeSetup(s *site.Router) {
 		if !v.SeesWeddings() {
 			return site.GoTo(site.HomePath), nil
 		}
-		weddings, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
+		weddings, err := op.Items(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
 		systems, _ := op.Items(v.Integrations.List(v.Context(), integrations.Filter{Limit: 1})) // a planner's key sees none
 		switch {
 		case len(weddings) == 0 && len(systems) > 0 && v.AllOwners():
@@ -113,7 +113,7 @@ func (*Handler) setup(v *site.Visit) (site.Screen, error) {
 	if err != nil {
 		return site.Screen{}, err
 	}
-	some, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
+	some, err := op.Items(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
 	x.weddings = len(some) > 0
 	return site.Screen{Title: "Settings", Body: setupBody(v, x)}, err
 }
@@ -131,7 +131,7 @@ func (*Handler) saveSetup(v *site.Visit) (templ.Component, error) {
 			change[name] = v.PostFormValue(name)
 		}
 	}
-	if err := op.Err(v.Settings.Patch(v.Context(), op.BodyOf(change))); err != nil {
+	if _, err := v.Settings.Patch(v.Context(), op.BodyOf(change)); err != nil {
 		return nil, err
 	}
 	x, err := readSetup(v)
@@ -171,7 +171,7 @@ func storeAccount(v *site.Visit, x *setupView, a *account, changed map[string]an
 		a.Integration, err = storeIntegration(v, a.Integration)
 	}
 	if err == nil && len(checked.Secrets) > 0 {
-		err = op.Err(v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: a.ID, Body: checked.Secrets}))
+		_, err = v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: a.ID, Body: checked.Secrets})
 	}
 	return err
 }
@@ -207,7 +207,7 @@ func (*Handler) saveAccount(v *site.Visit) (templ.Component, error) {
 	if to := v.PostFormValue(integrations.SettingField + "to"); at == 0 && x.PlannerEmail == "" && !strings.Contains(to, ",") {
 		change["plannerEmail"] = to
 	}
-	if err := op.Err(v.Settings.Patch(v.Context(), op.BodyOf(change))); err != nil {
+	if _, err := v.Settings.Patch(v.Context(), op.BodyOf(change)); err != nil {
 		return nil, err
 	}
 	return site.GoTo(site.SetupPath + "?tested=" + a.label), testAccount(v, a)

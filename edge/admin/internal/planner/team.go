@@ -33,7 +33,8 @@ func (h *Handler) routeTeam(s *site.Router) {
 		return removeDialog(x, x.person(x.row), x.row), nil
 	}))
 	s.Act(row+"/remove", site.About(pathWedding, func(v *site.Visit, x *weddingView) (templ.Component, error) {
-		return site.AsNotice{Component: site.Done(x.person(x.row).name + " no longer works on this wedding.")}, v.Participants.Remove(v.Context(), participants.RemoveInput{ID: x.ID, Participant: x.row.ID})
+		err := v.Participants.Remove(v.Context(), participants.RemoveInput{ID: x.ID, Participant: x.row.ID})
+		return site.AsNotice{Component: site.Done(x.person(x.row).name + " no longer works on this wedding.")}, err
 	}))
 }
 
@@ -80,7 +81,7 @@ func (*Handler) addSupplier(v *site.Visit, x *weddingView) (templ.Component, err
 	default:
 		return nil, site.WrongField(problem.FieldInvalid, "name", p.Name+" already works on this wedding")
 	}
-	if err := op.Err(v.Participants.Put(v.Context(), participants.PutInput{ID: x.ID, Participant: p.ID, Notify: "true", Body: p})); err != nil {
+	if _, err := v.Participants.Put(v.Context(), participants.PutInput{ID: x.ID, Participant: p.ID, Notify: "true", Body: p}); err != nil {
 		return nil, addressProblem(err)
 	}
 	return site.AsNotice{Component: addedNotice(v, x.ID, &p)}, nil

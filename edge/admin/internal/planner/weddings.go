@@ -192,11 +192,11 @@ func (x *weddingList) find(v *site.Visit, sought weddings.Filter) error {
 
 // explainEmpty finds what to suggest instead of an empty list.
 func (x *weddingList) explainEmpty(v *site.Visit) error {
-	some, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
+	some, err := op.Items(v.Weddings.Find(v.Context(), weddings.Filter{Limit: 1}))
 	if x.firstUse = len(some) == 0; err != nil || !x.week() {
 		return err
 	}
-	later, _, err := op.Paged(v.Weddings.Find(v.Context(), weddings.Filter{From: dateOf(v, weekDays), Limit: 1}))
+	later, err := op.Items(v.Weddings.Find(v.Context(), weddings.Filter{From: dateOf(v, weekDays), Limit: 1}))
 	if len(later) > 0 {
 		x.following = &later[0]
 	}

@@ -36,7 +36,8 @@ func answerByReply(declined bool) func(*site.Visit) (templ.Component, error) {
 		if err != nil || number == 0 {
 			return nil, site.FormProblem(cmp.Or(err, strconv.ErrRange))
 		}
-		row, err := v.Participants.Confirm(v.Context(), participants.ConfirmInput{ID: v.PathValue("id"), Row: v.PathValue("row"), Body: &participants.PhoneAnswer{Declined: declined, Reply: number}})
+		answer := &participants.PhoneAnswer{Declined: declined, Reply: number}
+		row, err := v.Participants.Confirm(v.Context(), participants.ConfirmInput{ID: v.PathValue("id"), Row: v.PathValue("row"), Body: answer})
 		return answerNoted(&row, declined), plainProblem(err)
 	}
 }

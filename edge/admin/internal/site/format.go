@@ -164,14 +164,6 @@ func RulesOf(t *event.Target) []string {
 	return all
 }
 
-// Chosen formats a boolean for an ARIA attribute.
-func Chosen(yes bool) string {
-	if yes {
-		return "true"
-	}
-	return "false"
-}
-
 // JoinWords joins the parts that are not empty.
 func JoinWords(separator string, parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), separator)

@@ -190,9 +190,7 @@ func (srv *Server) Fail(w http.ResponseWriter, v *Visit, err error) {
 	p := problem.Of(err)
 	told := *p
 	told.RequestID = w.Header().Get(problem.RequestIDHeader)
-	if o, ok := w.(problem.Observer); ok {
-		o.Observe(&told)
-	}
+	told.Notify(w)
 	if v.htmx() {
 		toNotices(w)
 		srv.send(w, v.Request, p.Status, failure(&told))
