@@ -18,14 +18,13 @@ type API struct {
 
 	cfg       Config
 	routes    []*op.Spec
-	limits    ingest.Limits  // for the body of a publish request
-	insecure  *access.Caller // the identity of every caller if Config.Insecure is set
+	limits    ingest.Limits // for the body of a publish request
 	wrongKeys wrongKeys
 }
 
 // New returns the API.
 func New(cfg Config) *API {
-	a := &API{cfg: cfg, limits: ingest.Limits{}.Around(), insecure: access.Everybody("insecure")}
+	a := &API{cfg: cfg, limits: ingest.Limits{}.Around()}
 	a.Services, a.routes = newServices(cfg)
 	return a
 }

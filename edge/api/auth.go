@@ -34,9 +34,6 @@ func (a *API) resolvingWedding(h http.HandlerFunc) http.HandlerFunc {
 
 // authenticate returns the caller for the request's API key.
 func (a *API) authenticate(r *http.Request) (*access.Caller, error) {
-	if a.cfg.Insecure {
-		return a.insecure, nil
-	}
 	scheme, token, ok := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !ok || !strings.EqualFold(scheme, "Bearer") {
 		return nil, problem.New(problem.KeyMissing, `send the API key in the header "Authorization: Bearer KEY"`)

@@ -40,8 +40,6 @@ type Config struct {
 
 	Keys   *access.Keyring
 	People *access.People // those who sign in without a key
-	// Insecure disables authentication, so that every caller can do everything. Use it only for development.
-	Insecure bool
 	// Source returns a request's client address, for audit records.
 	Source  func(r *http.Request) netip.Addr
 	Auditor interface{ Audit(a event.Audit) } // never blocks

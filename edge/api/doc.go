@@ -9,8 +9,7 @@
 //
 // Requests need the header "Authorization: Bearer KEY", except for those two documents. Each operation
 // declares its required scopes, and cannot be registered without them. If a key is bound
-// to an owner, other owners' resources are reported as not found (see package access). [Config.Insecure]
-// disables authentication.
+// to an owner, other owners' resources are reported as not found (see package access).
 //
 // # Idempotency
 //

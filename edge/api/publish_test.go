@@ -167,20 +167,6 @@ func emptyKeyring(t *testing.T) *access.Keyring {
 	return keys
 }
 
-func TestInsecure(t *testing.T) {
-	t.Parallel()
-	n := start(t, func(c *api.Config) { c.Insecure = true })
-	if a := n.do(t, "POST", publishPath, `{"type":"a","payload":{}}`, "Authorization", ""); a.status != 202 {
-		t.Errorf("%d %s", a.status, a.body)
-	}
-	if a := n.do(t, "DELETE", "/api/integrations/x", "", "Authorization", ""); a.status != 404 {
-		t.Errorf("%d %s", a.status, a.body)
-	}
-	if audits := n.audited(); len(audits) != 1 || audits[0].Actor != "admin:insecure" {
-		t.Errorf("audited %+v", audits)
-	}
-}
-
 func TestHistory(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)

@@ -77,7 +77,7 @@ type mirror struct {
 	toldBefore func(person string) bool // see baseline.Told
 }
 
-// Apply carries out some writes as one change, with the handlers of the matching operations. It returns the reason for each
+// Apply carries out some writes as one change, with the matching operations. It returns the reason for each
 // write that is wholly or partly invalid, and nil for the others. After an error, it must be called again with the same writes.
 //
 // A write whose reason begins with "log_full: " may be partly done, and must be repeated once the log has room.
