@@ -30,7 +30,7 @@ var technical = []string{
 	"actors/keeper/remotesave.go",
 	"edge/api/auth.go",
 	"edge/api/request.go",
-	"edge/internal/roster/cache.go",
+	"edge/service/suppliers/roster/cache.go",
 	"edge/api/idempotency.go",
 	// Reading mailboxes, whose servers date the mail by their own clocks.
 	"actors/planning/mailbox/",
@@ -85,7 +85,7 @@ func TestTheDomainUsesTheClock(t *testing.T) {
 	repository := os.DirFS("../..")
 	for _, folder := range []string{
 		"actors", "analytics/alerts", "analytics/live",
-		"edge/access", "edge/api", "edge/importer", "edge/internal/visible", "edge/op", "edge/outbox/mirror", "edge/portal", "edge/service",
+		"edge/access", "edge/api", "edge/importer", "edge/op", "edge/outbox/mirror", "edge/portal", "edge/service",
 	} {
 		must(t, fs.WalkDir(repository, folder, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !mustUseTheClock(path) {

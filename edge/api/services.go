@@ -3,7 +3,6 @@ package api
 import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/importer"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/edge/service/channels"
@@ -20,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/edge/service/runsheets"
 	"github.com/wedsync/wedsync/edge/service/settings"
 	"github.com/wedsync/wedsync/edge/service/suppliers"
+	"github.com/wedsync/wedsync/edge/service/visible"
 	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 

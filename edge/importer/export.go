@@ -12,9 +12,9 @@ import (
 	"github.com/wedsync/wedsync/edge/export/sheet"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 // CSV is an exported file.

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 func (r *ImportedRow) day() string {

@@ -16,12 +16,12 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/input/table"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/directory"
 	"github.com/wedsync/wedsync/edge/service/participants"
 	"github.com/wedsync/wedsync/edge/service/settings"
 	"github.com/wedsync/wedsync/edge/service/suppliers"
+	"github.com/wedsync/wedsync/edge/service/visible"
 	"github.com/wedsync/wedsync/edge/service/weddings"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/input"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/internal/weddingid"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 // resolveKey returns the ID that leads to the wedding with a key, and to no other. An event that has not been routed yet may give a

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/edge/internal/visible"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 // subject has the three versions of a wedding or a contact: the product's, the one that was last read, and wedsync's.

@@ -13,10 +13,10 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/mappings"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 // mayPut is like [op.CheckPut], but also returns an error if the caller cannot store an integration under the id. A

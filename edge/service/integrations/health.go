@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/mappings"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 // HealthFilter selects a page of health reports.

@@ -12,10 +12,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/settings"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 const coversAllOwners = "erasures and exports cover the installation or an agency"

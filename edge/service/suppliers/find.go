@@ -14,10 +14,10 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/roster"
-	"github.com/wedsync/wedsync/edge/internal/visible"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/edge/service/suppliers/roster"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 // Find returns one page of the suppliers who match a search, by name, and the number of all who match. Pages start at 1.

@@ -7,10 +7,10 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/edge/internal/roster"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/directory"
 	"github.com/wedsync/wedsync/edge/service/settings"
+	"github.com/wedsync/wedsync/edge/service/suppliers/roster"
 )
 
 // Config holds the service's dependencies.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/internal/roster"
+	"github.com/wedsync/wedsync/edge/service/suppliers/roster"
 )
 
 // weddings has one wedding for each owner, whose key is the owner.

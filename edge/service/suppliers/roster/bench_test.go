@@ -9,7 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/internal/roster"
+	"github.com/wedsync/wedsync/edge/service/suppliers/roster"
 )
 
 // BenchmarkRoster measures the part of a request that grows with the number of suppliers.
