@@ -53,9 +53,7 @@ linters:
     - zerologlint
 
   settings:
-    # Imports go down only:
-    #   address <- event <- tracing, expression <- adapter, delivery, analytics, cluster, cluster/journal <- registry <- routing, wedding <- actors <- edge <- cmd
-    # Siblings do not import each other. Tests are exempt.
+    # The rules enforce the layers in ARCHITECTURE.md. Tests are exempt.
     depguard:
       rules:
         everywhere:
@@ -76,486 +74,43 @@ linters:
           list-mode: lax
           deny:
             - { pkg: testing$, desc: "belongs in _test.go files" }
-        address:
-          files: ["${config-path}/actors/event/address/*.go", "!$test"]
-          list-mode: strict
-          allow: [golang.org/x/text/language, $gostd, github.com/nyaruka/phonenumbers, golang.org/x/net/idna]
-        timeofday:
-          files: ["${config-path}/actors/wedding/timeofday/*.go", "!$test"]
-          list-mode: strict
-          allow: [$gostd]
-        wording:
-          files: ["${config-path}/actors/wording/*.go", "!$test"]
-          list-mode: strict
-          allow: [$gostd, go.yaml.in/yaml/v3, github.com/wedsync/wedsync/actors/wedding/fact]
-        fact:
-          files: ["${config-path}/actors/wedding/fact/*.go", "!$test"]
-          list-mode: strict
-          allow: [$gostd, go.yaml.in/yaml/v3, github.com/wedsync/wedsync/actors/event]
-        event:
-          files: ["${config-path}/actors/event/*.go", "!$test"]
-          list-mode: strict
-          allow: [$gostd, github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/internal/sift, github.com/wedsync/wedsync/actors/event/priority, github.com/go-json-experiment/json] # the future encoding/json/v2
-        input:
-          files: ["${config-path}/edge/input/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/spelling]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "input imports address, event and spelling only" }
-        table:
-          files: ["${config-path}/edge/input/internal/table/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/edge/input$]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "table knows no domain" }
-        imports:
-          files: ["${config-path}/edge/input/clients/*.go", "${config-path}/edge/input/contacts/*.go", "${config-path}/edge/input/schedule/*.go", "${config-path}/edge/input/weddings/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/wedding/fact, github.com/wedsync/wedsync/actors/wedding/timeofday, github.com/wedsync/wedsync/edge/input]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "the readers of tables import address, event, fact, timeofday and input only" }
-        tracing:
-          files: ["${config-path}/actors/event/tracing/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "tracing imports event only" }
-        expression:
-          files: ["${config-path}/actors/event/expression/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "expression imports event only" }
-        adapter:
-          files: ["${config-path}/actors/adapter/**", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/adapter, github.com/wedsync/wedsync/actors/event/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/event/expression, github.com/wedsync/wedsync/actors/wedding/fact, github.com/wedsync/wedsync/actors/delivery/callhook, github.com/wedsync/wedsync/actors/adapter/grant, github.com/wedsync/wedsync/actors/event/origin, github.com/wedsync/wedsync/actors/wording, github.com/wedsync/wedsync/actors/wedding/record$, github.com/wedsync/wedsync/cluster/backoff]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "adapters import address, backoff, callhook, event, expression, fact, grant, origin, record and wording only" }
-            - { pkg: github.com/rs/zerolog, desc: "adapters are stateless and log nothing" }
-        vendors:
-          files: ["${config-path}/actors/adapter/*/**", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/adapter/contract, github.com/wedsync/wedsync/actors/adapter/internal]
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/adapter, desc: "vendor families do not import each other" }
-        delivery:
-          files: ["${config-path}/actors/delivery/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/delivery/callhook, github.com/wedsync/wedsync/actors/internal/collect, github.com/wedsync/wedsync/actors/event/priority, github.com/wedsync/wedsync/actors/delivery/turns, github.com/wedsync/wedsync/cluster/backoff]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "delivery imports event, priority, backoff, callhook, collect and turns only" }
-        analytics:
-          files: ["${config-path}/analytics/**/*.go", "${config-path}/analytics/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/event/tracing
-            - github.com/wedsync/wedsync/analytics
-            - github.com/wedsync/wedsync/cluster/clock
-            - github.com/wedsync/wedsync/cluster/job
-            - github.com/wedsync/wedsync/cluster/backoff
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "analytics imports event, tracing, backoff, clock and job only; it takes records through an interface" }
-        cluster:
-          files: ["${config-path}/cluster/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/cluster/backoff]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "cluster knows no domain" }
-        journal:
-          files: ["${config-path}/cluster/journal/*.go", "${config-path}/cluster/journal/internal/**/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/cluster/job
-            - github.com/wedsync/wedsync/cluster/lease
-            - github.com/wedsync/wedsync/cluster/stream
-            - github.com/wedsync/wedsync/cluster/progress
-            - github.com/wedsync/wedsync/cluster/internal
-            - github.com/wedsync/wedsync/cluster/journal/internal
-            - github.com/wedsync/wedsync/cluster/backoff
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "journal imports only job, lease, stream, progress and event" }
-        # The layers of the log's parts, highest first. Only a higher layer may import a part.
-        journal-backend:
-          files: ["${config-path}/cluster/journal/internal/**/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/backend$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/eventlog$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/shards$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/retention$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/erasure$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/backup$, desc: "see the layers in cluster/journal/doc.go" }
-        journal-assets:
-          files: ["${config-path}/cluster/journal/internal/**/*.go", "!${config-path}/cluster/journal/internal/{backend,eventlog,shards,retention,erasure,backup}/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/assets$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/offsets$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/clientsync$, desc: "see the layers in cluster/journal/doc.go" }
-        journal-buckets:
-          files: ["${config-path}/cluster/journal/internal/**/*.go", "!${config-path}/cluster/journal/internal/{backend,eventlog,shards,retention,erasure,backup,assets,offsets,clientsync}/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/buckets$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/workqueue$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/recordlog$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/weddinglog$, desc: "see the layers in cluster/journal/doc.go" }
-        journal-space:
-          files: ["${config-path}/cluster/journal/internal/**/*.go", "!${config-path}/cluster/journal/internal/{backend,eventlog,shards,retention,erasure,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog}/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/space$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/messaging$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/integrity$, desc: "see the layers in cluster/journal/doc.go" }
-        journal-natsconn:
-          files: ["${config-path}/cluster/journal/internal/**/*.go", "!${config-path}/cluster/journal/internal/{backend,eventlog,shards,retention,erasure,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,messaging,integrity}/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/natsconn$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/durability$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/health$, desc: "see the layers in cluster/journal/doc.go" }
-        journal-layout:
-          files: ["${config-path}/cluster/journal/internal/**/*.go", "!${config-path}/cluster/journal/internal/{backend,eventlog,shards,retention,erasure,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,messaging,integrity,natsconn,durability,health}/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/layout$, desc: "see the layers in cluster/journal/doc.go" }
-        journal-logerr:
-          files: ["${config-path}/cluster/journal/internal/**/*.go", "!${config-path}/cluster/journal/internal/{backend,eventlog,shards,retention,erasure,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,messaging,integrity,natsconn,durability,health,layout}/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/logerr$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/debounce$, desc: "see the layers in cluster/journal/doc.go" }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/unread$, desc: "see the layers in cluster/journal/doc.go" }
-        lease:
-          files: ["${config-path}/cluster/lease/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/cluster/stream, github.com/wedsync/wedsync/cluster/internal, github.com/wedsync/wedsync/cluster/backoff]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "lease must not import journal" }
-        clock-and-job:
-          files: ["${config-path}/cluster/clock/*.go", "${config-path}/cluster/job/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/cluster/internal/signal, github.com/wedsync/wedsync/cluster/backoff]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "every layer imports clock and job" }
-        stream:
-          files: ["${config-path}/cluster/stream/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/cluster/backoff, github.com/wedsync/wedsync/cluster/internal/retrybudget, github.com/wedsync/wedsync/cluster/internal/signal]
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "stream knows JetStream only" }
-        routing:
-          files: ["${config-path}/actors/routing/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/adapter
-            - github.com/wedsync/wedsync/actors/event/address
-            - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/internal/collect
-            - github.com/wedsync/wedsync/actors/event/expression
-            - github.com/wedsync/wedsync/actors/event/origin
-            - github.com/wedsync/wedsync/actors/wedding/record$
-            - github.com/wedsync/wedsync/actors/registry
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "routing decides; it knows neither log nor actors" }
-            - { pkg: github.com/asynkron/protoactor-go, desc: "routing decides; it knows no actors" }
-        wedding:
-          files: ["${config-path}/actors/wedding/*.go", "${config-path}/actors/internal/rules/{facts,team,runsheet,brief,tracking,recordsync,reach,answers,messaging,editing,readiness}/*.go", "!$test"]
-          list-mode: strict # plain values: no log, actors or I/O
-          allow:
-            - bytes
-            - cmp
-            - crypto/hmac
-            - crypto/sha256
-            - encoding
-            - errors
-            - fmt
-            - hash
-            - iter
-            - maps
-            - math$
-            - slices
-            - strconv
-            - strings
-            - sync$
-            - time
-            - unicode
-            - golang.org/x/text
-            - github.com/wedsync/wedsync/actors/adapter
-            - github.com/wedsync/wedsync/actors/event/address
-            - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/internal/collect
-            - github.com/wedsync/wedsync/actors/internal/times
-            - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/wedding/fact
-            - github.com/wedsync/wedsync/actors/spelling
-            - github.com/wedsync/wedsync/actors/wedding/timeofday
-            - github.com/wedsync/wedsync/cluster/backoff
-        # The parts of a wedding, lowest first.
-        wedding-facts:
-          files: ["${config-path}/actors/wedding/facts/*.go", "!$test"]
-          list-mode: lax
-          deny: &higher-parts
-            - { pkg: github.com/wedsync/wedsync/actors/internal/rules, desc: "a part of a wedding imports only the parts below it" }
-        wedding-team:
-          files: ["${config-path}/actors/wedding/team/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/facts
-          deny: *higher-parts
-        wedding-runsheet:
-          files: ["${config-path}/actors/wedding/runsheet/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/outreach
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-          deny: *higher-parts
-        wedding-brief:
-          files: ["${config-path}/actors/wedding/brief/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/outreach
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-            - github.com/wedsync/wedsync/actors/wedding/runsheet
-          deny: *higher-parts
-        wedding-tracking:
-          files: ["${config-path}/actors/wedding/tracking/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/record$
-            - github.com/wedsync/wedsync/actors/wedding/outreach
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-            - github.com/wedsync/wedsync/actors/wedding/runsheet
-            - github.com/wedsync/wedsync/actors/wedding/brief
-          deny: *higher-parts
-        wedding-recordsync:
-          files: ["${config-path}/actors/wedding/recordsync/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/record$
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/brief
-            - github.com/wedsync/wedsync/actors/wedding/tracking
-          deny: *higher-parts
-        wedding-reach:
-          files: ["${config-path}/actors/wedding/reach/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-            - github.com/wedsync/wedsync/actors/wedding/brief
-            - github.com/wedsync/wedsync/actors/wedding/tracking
-          deny: *higher-parts
-        wedding-answers:
-          files: ["${config-path}/actors/wedding/answers/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-            - github.com/wedsync/wedsync/actors/wedding/runsheet
-            - github.com/wedsync/wedsync/actors/wedding/brief
-            - github.com/wedsync/wedsync/actors/wedding/tracking
-            - github.com/wedsync/wedsync/actors/wedding/reach
-          deny: *higher-parts
-        wedding-messaging:
-          files: ["${config-path}/actors/wedding/messaging/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/record$
-            - github.com/wedsync/wedsync/actors/wedding/outreach
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-            - github.com/wedsync/wedsync/actors/wedding/runsheet
-            - github.com/wedsync/wedsync/actors/wedding/brief
-            - github.com/wedsync/wedsync/actors/wedding/tracking
-            - github.com/wedsync/wedsync/actors/wedding/recordsync
-            - github.com/wedsync/wedsync/actors/wedding/reach
-            - github.com/wedsync/wedsync/actors/wedding/answers
-          deny: *higher-parts
-        wedding-editing:
-          files: ["${config-path}/actors/wedding/editing/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-            - github.com/wedsync/wedsync/actors/wedding/runsheet
-            - github.com/wedsync/wedsync/actors/wedding/brief
-            - github.com/wedsync/wedsync/actors/wedding/tracking
-            - github.com/wedsync/wedsync/actors/wedding/reach
-            - github.com/wedsync/wedsync/actors/wedding/answers
-            - github.com/wedsync/wedsync/actors/wedding/messaging
-          deny: *higher-parts
-        wedding-readiness:
-          files: ["${config-path}/actors/wedding/readiness/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/wedding/facts
-            - github.com/wedsync/wedsync/actors/wedding/team
-            - github.com/wedsync/wedsync/actors/wedding/runsheet
-            - github.com/wedsync/wedsync/actors/wedding/brief
-            - github.com/wedsync/wedsync/actors/wedding/tracking
-            - github.com/wedsync/wedsync/actors/wedding/record$
-            - github.com/wedsync/wedsync/actors/wedding/answers
-            - github.com/wedsync/wedsync/actors/wedding/messaging
-          deny: *higher-parts
-        outreach:
-          files: ["${config-path}/actors/wedding/outreach/*.go", "!$test"]
-          list-mode: strict # plain values: no locks, goroutines or I/O
-          allow: [cmp, maps, slices, time, github.com/wedsync/wedsync/actors/internal/times]
-        wedding-services:
-          files: ["${config-path}/actors/internal/planning/**/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/asynkron/protoactor-go, desc: "the wedding's actor belongs in actors/tree/wedding" }
-        # The packages around the stored weddings, lowest first.
-        planning-lists:
-          files: ["${config-path}/actors/internal/planning/{index,suppression}/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/internal/base
-            - github.com/wedsync/wedsync/actors/internal/rules
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
-        planning-keeper:
-          files: ["${config-path}/actors/keeper/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/internal/base
-            - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/keeper/index
-            - github.com/wedsync/wedsync/actors/keeper/suppression
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
-        planning-readers:
-          files: ["${config-path}/actors/internal/planning/{replies,privacy,preflight}/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/internal/base
-            - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/keeper/index
-            - github.com/wedsync/wedsync/actors/keeper/suppression
-            - github.com/wedsync/wedsync/actors/keeper
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
-        planning-client:
-          files: ["${config-path}/actors/planning/weddings/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/queue/admission
-            - github.com/wedsync/wedsync/actors/internal/base
-            - github.com/wedsync/wedsync/actors/internal/rules
-            - github.com/wedsync/wedsync/actors/keeper/index
-            - github.com/wedsync/wedsync/actors/keeper/suppression
-            - github.com/wedsync/wedsync/actors/keeper
-            - github.com/wedsync/wedsync/actors/keeper/privacy
-            - github.com/wedsync/wedsync/actors/planning/preflight
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "see the order in actors/planning/weddings/doc.go" }
-        # The groups in actors/internal, lowest first.
-        group-base:
-          files: ["${config-path}/actors/internal/base/**/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/internal/base
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "base imports no other group" }
-        group-rules:
-          files: ["${config-path}/actors/internal/rules/**/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/internal/base
-            - github.com/wedsync/wedsync/actors/internal/rules
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal, desc: "rules import only base and other rules" }
-        group-services:
-          files: ["${config-path}/actors/internal/{planning,pipeline,monitoring}/**/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors/internal/runtime, desc: "the actors call the services, which do not know them" }
-        registry:
-          files: ["${config-path}/actors/registry/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/wedsync/wedsync/actors/event
-            - github.com/wedsync/wedsync/actors/internal/collect
-            - github.com/wedsync/wedsync/actors/wording
-            - github.com/wedsync/wedsync/actors/wedding/fact
-            - github.com/wedsync/wedsync/actors/event/address
-            - github.com/wedsync/wedsync/actors/event/expression
-            - github.com/wedsync/wedsync/actors/delivery/callhook
-            - github.com/wedsync/wedsync/actors/internal/shorthash
-            - github.com/wedsync/wedsync/actors/wedding/facts # for owners and for folding names
-            - github.com/wedsync/wedsync/actors/adapter/grant
-            - github.com/wedsync/wedsync/actors/event/origin
-            - github.com/wedsync/wedsync/actors/adapter
-            - github.com/wedsync/wedsync/actors/delivery
-            - github.com/wedsync/wedsync/cluster/clock
-            - github.com/wedsync/wedsync/cluster/job
-            - github.com/wedsync/wedsync/cluster/journal
-            - github.com/wedsync/wedsync/cluster/upgrade
-            - github.com/wedsync/wedsync/cluster/backoff
-          deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "registry must not import actors" }
-        core:
-          files: ["${config-path}/actors/delivery/core/*.go", "${config-path}/actors/delivery/hold/*.go", "${config-path}/cluster/progress/*.go", "!$test"]
-          list-mode: strict # plain values: no locks, goroutines or I/O
-          allow: [cmp, encoding/json, errors, fmt, hash/crc32, iter, maps, slices, time, github.com/wedsync/wedsync/actors/delivery, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/event/priority, github.com/wedsync/wedsync/actors/internal/collect, github.com/wedsync/wedsync/actors/delivery/turns, github.com/wedsync/wedsync/actors/internal/times, github.com/wedsync/wedsync/actors/delivery/hold, github.com/wedsync/wedsync/cluster/backoff]
-        actors-internal:
-          files: ["${config-path}/actors/internal/**/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/actors$, desc: "services receive their dependencies from the actors" }
-            - { pkg: github.com/wedsync/wedsync/edge, desc: "actors reach clients only through the log" }
-            - { pkg: github.com/wedsync/wedsync/cmd, desc: "only cmd wires" }
-        actors:
-          files: ["${config-path}/actors/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - { pkg: github.com/wedsync/wedsync/edge, desc: "actors reach clients only through the log" }
-            - { pkg: github.com/wedsync/wedsync/cmd, desc: "only cmd wires" }
-            - { pkg: github.com/wedsync/wedsync/loadtest, desc: "the product must not import loadtest" }
+
+        # The top-level folders.
         edge:
-          files: ["${config-path}/edge/**/*.go", "${config-path}/edge/*.go", "!$test"]
-          list-mode: lax
+          files: ["${config-path}/edge/**", "!$test"]
           deny:
-            - { pkg: github.com/wedsync/wedsync/cmd, desc: "only cmd wires" }
-            - { pkg: github.com/wedsync/wedsync/loadtest, desc: "the product must not import loadtest" }
-        commands:
-          files: ["${config-path}/cmd/wedsync/internal/*/*.go", "!$test"]
-          list-mode: lax
+            - { pkg: github.com/wedsync/wedsync/cmd, desc: &down "imports point down; see the layers in ARCHITECTURE.md" }
+            - { pkg: github.com/wedsync/wedsync/loadtest, desc: *down }
+        actors:
+          files: ["${config-path}/actors/**", "!${config-path}/actors/**/*test/*.go", "!$test"]
           deny:
-            - { pkg: github.com/wedsync/wedsync/cmd/wedsync/internal/operate, desc: "groups of commands share only package cli" }
-            - { pkg: github.com/wedsync/wedsync/cmd/wedsync/internal/planning, desc: "groups of commands share only package cli" }
-            - { pkg: github.com/wedsync/wedsync/cmd/wedsync/internal/simulate, desc: "groups of commands share only package cli" }
-        admin-pages:
-          files: ["${config-path}/edge/admin/internal/*/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/edge/admin/internal/site]
-          deny:
-            - { pkg: github.com/wedsync/wedsync/edge/admin, desc: "the planner's and the operator's pages share only package site" }
-        api-parts:
-          files: ["${config-path}/edge/api/internal/*/*.go", "!$test"]
-          list-mode: lax
-          allow: [github.com/wedsync/wedsync/edge/internal/resource, github.com/wedsync/wedsync/edge/internal/weddingid]
-          deny:
-            - { pkg: github.com/wedsync/wedsync/edge/api, desc: "the importer and the mirror reach the API only through their interfaces" }
-        client:
-          files: ["${config-path}/edge/client/*.go", "!$test"]
-          list-mode: strict
-          allow: [$gostd]
-        loadtest:
-          files: ["${config-path}/loadtest/**/*.go", "!$test"]
+            - { pkg: github.com/wedsync/wedsync/cmd, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/loadtest, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge, desc: "actors reach clients only through the log" }
+        analytics:
+          files: ["${config-path}/analytics/**", "!$test"]
           list-mode: lax
           allow:
+            - github.com/wedsync/wedsync/analytics
+            - github.com/wedsync/wedsync/actors/event
+            - github.com/wedsync/wedsync/cluster/backoff
+            - github.com/wedsync/wedsync/cluster/clock
+            - github.com/wedsync/wedsync/cluster/job
+          deny:
+            - { pkg: github.com/wedsync/wedsync, desc: "analytics takes its records through an interface" }
+        cluster:
+          files: ["${config-path}/cluster/**", "!$test"]
+          list-mode: lax
+          allow: [github.com/wedsync/wedsync/cluster, github.com/wedsync/wedsync/actors/event$]
+          deny:
+            - { pkg: github.com/wedsync/wedsync, desc: "cluster knows only the events of the domain" }
+        loadtest:
+          files: ["${config-path}/loadtest/**", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/wedsync/wedsync/loadtest
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/adapter
-            - github.com/wedsync/wedsync/loadtest
             - github.com/wedsync/wedsync/actors/wedding # load/people runs its rules in virtual time
             - github.com/wedsync/wedsync/analytics # the demo reads its numbers back
             - github.com/wedsync/wedsync/edge/input$ # load profiles are read like settings
@@ -567,12 +122,310 @@ linters:
           allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/loadtest]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "the bystander test starts the built program, which may be another release" }
-        configuration:
-          files: ["${config-path}/actors/**/*.go", "${config-path}/analytics/**/*.go", "${config-path}/cluster/**/*.go", "${config-path}/edge/**/*.go", "!${config-path}/actors/tree/simulation/simulate/*.go", "!${config-path}/actors/adapter/internal/adaptertest/*.go", "!$test"]
-          list-mode: lax
+        commands:
+          files: ["${config-path}/cmd/wedsync/internal/*/*.go", "!$test"]
           deny:
-            - { pkg: github.com/alecthomas/kong, desc: "only cmd reads flags, environment and files" }
-            - { pkg: flag$, desc: "only cmd reads flags, environment and files" }
+            - { pkg: github.com/wedsync/wedsync/cmd/wedsync/internal/operate, desc: &commands "groups of commands share only package cli" }
+            - { pkg: github.com/wedsync/wedsync/cmd/wedsync/internal/planning, desc: *commands }
+            - { pkg: github.com/wedsync/wedsync/cmd/wedsync/internal/simulate, desc: *commands }
+        configuration:
+          files: ["${config-path}/{actors,analytics,cluster,edge}/**", "!${config-path}/actors/tree/simulation/simulate/*.go", "!${config-path}/actors/adapter/internal/adaptertest/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/alecthomas/kong, desc: &flags "only cmd reads flags, environment and files" }
+            - { pkg: flag$, desc: *flags }
+
+        # The folders in actors, highest first. Each rule keeps one of them from all that are lower.
+        actors-tree:
+          files: ["${config-path}/actors/{monitoring,migration,pipeline,planning,queue,keeper,deps,routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/tree, desc: *down }
+        actors-monitoring:
+          files: ["${config-path}/actors/{migration,pipeline,planning,queue,keeper,deps,routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/monitoring, desc: *down }
+        actors-migration:
+          files: ["${config-path}/actors/{pipeline,planning,queue,keeper,deps,routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/migration, desc: *down }
+        actors-pipeline:
+          files: ["${config-path}/actors/{planning,queue,keeper,deps,routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/pipeline, desc: *down }
+        actors-planning:
+          files: ["${config-path}/actors/{queue,keeper,deps,routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/planning, desc: *down }
+        actors-queue:
+          files: ["${config-path}/actors/{keeper,deps,routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/queue, desc: *down }
+        actors-keeper:
+          files: ["${config-path}/actors/{deps,routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/keeper, desc: *down }
+        actors-deps:
+          files: ["${config-path}/actors/{routing,metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/deps, desc: *down }
+        actors-routing:
+          files: ["${config-path}/actors/{metrics,registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/routing, desc: *down }
+        actors-metrics:
+          files: ["${config-path}/actors/{registry,adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/metrics, desc: *down }
+        actors-registry:
+          files: ["${config-path}/actors/{adapter,wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/registry, desc: *down }
+        actors-adapter:
+          files: ["${config-path}/actors/{wording,delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/adapter, desc: *down }
+        actors-wording:
+          files: ["${config-path}/actors/{delivery,wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wording, desc: *down }
+        actors-delivery:
+          files: ["${config-path}/actors/{wedding,event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/delivery, desc: *down }
+        actors-wedding:
+          files: ["${config-path}/actors/{event,spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding, desc: *down }
+        actors-event:
+          files: ["${config-path}/actors/{spelling,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/event, desc: *down }
+        actors-spelling:
+          files: ["${config-path}/actors/internal/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/spelling, desc: *down }
+        actors-root:
+          files: ["${config-path}/actors/*/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors$, desc: "the services get their dependencies from it" }
+        protoactor:
+          files: ["${config-path}/actors/*/**", "!${config-path}/actors/{tree,metrics}/**", "!$test"]
+          deny:
+            - { pkg: github.com/asynkron/protoactor-go, desc: "the actors are in actors/tree" }
+
+        # The parts of a wedding, highest first.
+        wedding-readiness:
+          files: ["${config-path}/actors/wedding/{messaging,answers,reach,recordsync,tracking,brief,runsheet,team,facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/readiness$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/editing$, desc: *down }
+        wedding-messaging:
+          files: ["${config-path}/actors/wedding/{answers,reach,recordsync,tracking,brief,runsheet,team,facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/messaging$, desc: *down }
+        wedding-answers:
+          files: ["${config-path}/actors/wedding/{reach,recordsync,tracking,brief,runsheet,team,facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/answers$, desc: *down }
+        wedding-reach:
+          files: ["${config-path}/actors/wedding/{tracking,brief,runsheet,team,facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/reach$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/recordsync$, desc: *down }
+        wedding-tracking:
+          files: ["${config-path}/actors/wedding/{brief,runsheet,team,facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/tracking$, desc: *down }
+        wedding-brief:
+          files: ["${config-path}/actors/wedding/{runsheet,team,facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/brief$, desc: *down }
+        wedding-runsheet:
+          files: ["${config-path}/actors/wedding/{team,facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/runsheet$, desc: *down }
+        wedding-team:
+          files: ["${config-path}/actors/wedding/{facts,fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/team$, desc: *down }
+        wedding-facts:
+          files: ["${config-path}/actors/wedding/{fact,loop,outreach,record,timeofday}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/wedding/facts$, desc: *down }
+
+        # The rules are plain values, without goroutines or I/O.
+        wedding:
+          files: ["${config-path}/actors/wedding/**", "!${config-path}/actors/wedding/**test/*.go", "!$test"]
+          list-mode: strict
+          allow: [bytes, cmp, context, crypto/hmac, crypto/sha256, embed, encoding, errors, fmt, go.yaml.in/yaml/v3, golang.org/x/text, hash, iter, maps, math$, regexp, slices, strconv, strings, sync$, time, unicode, github.com/wedsync/wedsync/actors, github.com/wedsync/wedsync/cluster/backoff]
+        core:
+          files: ["${config-path}/actors/delivery/{core,hold}/*.go", "${config-path}/cluster/progress/*.go", "!$test"]
+          list-mode: strict
+          allow: [cmp, encoding/json, errors, fmt, hash/crc32, iter, maps, slices, time, github.com/wedsync/wedsync/actors, github.com/wedsync/wedsync/cluster/backoff]
+
+        # The folders in edge, highest first.
+        edge-admin:
+          files: ["${config-path}/edge/{api,importer,outbox,service,webhook,ws,op,access,export,ingest,eventtypes,problem,input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/admin, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/portal, desc: *down }
+        edge-api:
+          files: ["${config-path}/edge/{importer,outbox,service,webhook,ws,op,access,export,ingest,eventtypes,problem,input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/api, desc: *down }
+        edge-importer:
+          files: ["${config-path}/edge/{service,webhook,ws,op,access,export,ingest,eventtypes,problem,input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/importer, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/outbox, desc: *down }
+        edge-service:
+          files: ["${config-path}/edge/{webhook,ws,op,access,export,ingest,eventtypes,problem,input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/service, desc: *down }
+        edge-webhook:
+          files: ["${config-path}/edge/{op,access,export,ingest,eventtypes,problem,input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/webhook, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/ws, desc: *down }
+        edge-op:
+          files: ["${config-path}/edge/{access,export,ingest,eventtypes,problem,input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/op, desc: *down }
+        edge-access:
+          files: ["${config-path}/edge/{eventtypes,problem,input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/access, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/export, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/ingest, desc: *down }
+        edge-eventtypes:
+          files: ["${config-path}/edge/{input,internal}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/eventtypes, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/problem, desc: *down }
+
+        # The services, highest first.
+        service-suppliers:
+          files: ["${config-path}/edge/service/{guests,participants,privacy,keys,integrations,runsheets,directory,mappings,reports,weddings,channels,deliveries,nodes,settings,visible}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/service/suppliers, desc: *down }
+        service-guests:
+          files: ["${config-path}/edge/service/{keys,integrations,runsheets,directory,mappings,reports,weddings,channels,deliveries,nodes,settings,visible}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/service/guests, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/participants, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/privacy, desc: *down }
+        service-keys:
+          files: ["${config-path}/edge/service/{integrations,runsheets,directory,mappings,reports,weddings,channels,deliveries,nodes,settings,visible}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/service/keys, desc: *down }
+        service-integrations:
+          files: ["${config-path}/edge/service/{directory,mappings,reports,weddings,channels,deliveries,nodes,settings,visible}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/service/integrations, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/runsheets, desc: *down }
+        service-directory:
+          files: ["${config-path}/edge/service/{channels,deliveries,nodes,settings,visible}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/service/directory, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/mappings, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/reports, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/weddings, desc: *down }
+        service-channels:
+          files: ["${config-path}/edge/service/visible/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/service/channels, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/deliveries, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/nodes, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/edge/service/settings, desc: *down }
+        admin-pages:
+          files: ["${config-path}/edge/admin/internal/*/*.go", "!$test"]
+          list-mode: lax
+          allow: [github.com/wedsync/wedsync/edge/admin/internal/site]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/edge/admin, desc: "the planner's and the operator's pages share only package site" }
+        client:
+          files: ["${config-path}/edge/client/*.go", "!$test"]
+          list-mode: strict
+          allow: [$gostd]
+        table:
+          files: ["${config-path}/edge/input/table/*.go", "!$test"]
+          list-mode: lax
+          allow: [github.com/wedsync/wedsync/edge/input$]
+          deny:
+            - { pkg: github.com/wedsync/wedsync, desc: "table knows no domain" }
+        vendors:
+          files: ["${config-path}/actors/adapter/*/**", "!$test"]
+          list-mode: lax
+          allow: [github.com/wedsync/wedsync/actors/adapter/contract, github.com/wedsync/wedsync/actors/adapter/grant, github.com/wedsync/wedsync/actors/adapter/internal, github.com/wedsync/wedsync/actors/adapter/protocol]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors/adapter, desc: "vendor families do not import each other" }
+            - { pkg: github.com/rs/zerolog, desc: "adapters are stateless and log nothing" }
+
+        # The folders in cluster, highest first.
+        cluster-fitness:
+          files: ["${config-path}/cluster/{journal,lease,peers,clock,job,stream,backoff,internal,progress,upgrade}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/fitness, desc: *down }
+        cluster-journal:
+          files: ["${config-path}/cluster/{lease,peers,clock,job,stream,backoff,internal,progress,upgrade}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal, desc: *down }
+        cluster-lease:
+          files: ["${config-path}/cluster/{clock,job,stream,backoff,internal,progress,upgrade}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/lease, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/peers, desc: *down }
+        cluster-clock:
+          files: ["${config-path}/cluster/{backoff,internal,progress,upgrade}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/clock, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/job, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/stream, desc: *down }
+
+        # The log's parts, highest first, as cluster/journal/doc.go draws them. Only a higher layer may import a part.
+        journal-backend:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/backend$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/eventlog$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/shards$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/retention$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/eraser$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/backup$, desc: *down }
+        journal-assets:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/assets$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/offsets$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/clientsync$, desc: *down }
+        journal-buckets:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/buckets$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/workqueue$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/recordlog$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/weddinglog$, desc: *down }
+        journal-space:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/space$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/bus$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/integrity$, desc: *down }
+        journal-natsconn:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/natsconn$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/durability$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/nodehealth$, desc: *down }
+        journal-layout:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,nodehealth}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/layout$, desc: *down }
+        journal-logerr:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,nodehealth,layout}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/logerr$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/debounce$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/unread$, desc: *down }
 
     errcheck:
       check-type-assertions: true
