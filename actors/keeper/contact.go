@@ -74,11 +74,12 @@ func (k *Keeper) readdress(cmd *Readdress) error {
 		k.followCorrection(cmd)
 		return nil
 	}
-	wrong := k.wrongAddress(cmd, k.w.Participants.ParticipantByID(cmd.Participant))
-	if err := k.w.Reminder().Readdress(cmd.Participant, wrong, cmd.Right, k.Now()); err != nil {
+	c := cmd.AddressChange
+	c.Wrong = k.wrongAddress(cmd, k.w.Participants.ParticipantByID(cmd.Participant))
+	if err := k.w.Reminder().Readdress(cmd.Participant, c, k.Now()); err != nil {
 		return err
 	}
-	if m, _ := k.Directory().Describe(cmd.Right); wrong != (tracking.Address{}) && isPhone(m) {
+	if m, _ := k.Directory().Describe(c.Right); c.Wrong != (tracking.Address{}) && isPhone(m) {
 		for _, p := range k.w.Participants.Active() {
 			if p.ID == cmd.Participant && p.Phone != "" {
 				p.Phone = m.Contact

@@ -5,14 +5,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 )
 
 // Readdress asks a participant again at a corrected address; see [messaging.Reminder.Readdress].
 type Readdress struct {
-	Participant string           `json:"participant"`
-	Wrong       tracking.Address `json:"wrong,omitzero"`
-	Right       tracking.Address `json:"right"`
+	Participant string `json:"participant"`
+	messaging.AddressChange
 	// Owner replaces Participant in the supplier's other weddings; see [messaging.Reminder.Follow].
 	Owner facts.Owner `json:"owner,omitempty"`
 }

@@ -2,6 +2,7 @@ package wedding_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -19,7 +20,7 @@ func TestAMergeKeepsTheRevocationsOfBothStoredWeddings(t *testing.T) {
 			n := records[i]
 			n.Secrets = []string{typo}
 			valid[n.Signer().TokenAt(florist, typo)] = false
-			if err := n.Reminder().Readdress("florist", tracking.Address{Integration: "email1", To: typo}, right, n.now); err != nil {
+			if err := n.Reminder().Readdress("florist", messaging.AddressChange{Wrong: tracking.Address{Integration: "email1", To: typo}, Right: right}, n.now); err != nil {
 				t.Fatal(err)
 			}
 			valid[n.Signer().TokenAt(florist, right.To)] = true
@@ -45,6 +46,35 @@ func TestAChangeThatReachesANewAddressFirstRevokesTheOldLinks(t *testing.T) {
 	n.wake()
 	if _, _, err := n.Verify(old); err == nil {
 		t.Error("the old address's link still works")
+	}
+}
+
+func TestAnAddressThatTheWeddingHasFoundByItselfIsNotSentTwice(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		delivered, isNew bool
+		later            time.Duration
+		want             int
+	}{
+		"pending":              {isNew: true},
+		"delivered":            {isNew: true, delivered: true},
+		"delivered long ago":   {isNew: true, delivered: true, later: time.Hour, want: 1},
+		"entered another time": {delivered: true, want: 1},
+	} {
+		n := newNight(t, "email")
+		mailbox := &n.methods["florist"][0].Address
+		correction := messaging.AddressChange{Wrong: *mailbox, New: c.isNew}
+		mailbox.To = "fern@flowers.test"
+		correction.Right = *mailbox
+		if n.wake(); len(n.pending) != 1 {
+			t.Fatalf("%s: %d messages go to the new address, want 1", name, len(n.pending))
+		}
+		if c.delivered {
+			n.morning()
+		}
+		if err := n.Reminder().Readdress("florist", correction, n.now.Add(c.later)); err != nil || len(n.Notices) != c.want {
+			t.Errorf("%s: the correction returns %v and adds %+v, want %d notices", name, err, n.Notices, c.want)
+		}
 	}
 }
 
@@ -98,7 +128,7 @@ func TestReaddressForgetsTheWrongAddress(t *testing.T) {
 	t.Parallel()
 	w, address := staffed(t, "a", update(""), "silent", "other"), tracking.Address{Integration: "silent"}
 	for _, wrong := range []tracking.Address{address, {Integration: "other"}} {
-		if err := w.Reminder().Readdress("silent", wrong, address, merged); err != nil {
+		if err := w.Reminder().Readdress("silent", messaging.AddressChange{Wrong: wrong, Right: address}, merged); err != nil {
 			t.Fatal(err)
 		}
 	}

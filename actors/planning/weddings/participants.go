@@ -89,14 +89,14 @@ func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *team.Part
 		if err := c.s.Suppressions.Reenter(ctx, event.AgencyOf(p.Owner), c.s.AddressBook().SuppressionAddress(&entry.Integration, contact)); err != nil {
 			return err
 		}
-		cmd := &keeper.Readdress{Participant: p.ID, Right: m.Address}
-		if old.Contact != "" && old.Contact != m.Contact {
-			cmd.Wrong = old.Address
+		change := messaging.AddressChange{Right: m.Address, New: old.Contact != m.Contact}
+		if old.Contact != "" && change.New {
+			change.Wrong = old.Address
 		}
-		if err := c.s.Command(ctx, w.ID, cmd); err != nil {
+		if err := c.s.Command(ctx, w.ID, &keeper.Readdress{Participant: p.ID, AddressChange: change}); err != nil {
 			return err
 		}
-		return c.follow(ctx, w.Key(), &keeper.Readdress{Owner: p.Owner, Wrong: cmd.Wrong, Right: cmd.Right})
+		return c.follow(ctx, w.Key(), &keeper.Readdress{Owner: p.Owner, AddressChange: change})
 	}
 	return messaging.ErrUnreachable
 }

@@ -11,10 +11,17 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
+// AddressChange replaces a participant's address.
+type AddressChange struct {
+	// Wrong may be zero. It equals Right if the contact is in the integration's settings.
+	Wrong tracking.Address `json:"wrong,omitzero"`
+	Right tracking.Address `json:"right"`
+	New   bool             `json:"new,omitempty"` // the participant did not have the right address before
+}
+
 // Readdress sends a participant a reminder at a corrected address, and revokes the links of the wrong one. What was delivered to the
-// wrong address no longer counts. wrong may be zero, and it equals right if the contact is in the integration's settings. It returns
-// ErrNotFound if there is no such participant, and ErrOver after the wedding.
-func (rm *Reminder) Readdress(participant string, wrong, right tracking.Address, now time.Time) error {
+// wrong address no longer counts. It returns ErrNotFound if there is no such participant, and ErrOver after the wedding.
+func (rm *Reminder) Readdress(participant string, c AddressChange, now time.Time) error {
 	p := rm.Team.ParticipantByID(participant)
 	switch {
 	case p == nil:
@@ -23,16 +30,22 @@ func (rm *Reminder) Readdress(participant string, wrong, right tracking.Address,
 		return facts.ErrOver
 	}
 	key := p.PersonKey()
-	rm.distrust(p, wrong, right, now)
-	if !rm.Queue.reminding(key, right) {
-		rm.restart(key, right, now)
+	rm.distrust(p, c.Wrong, c.Right, now)
+	r := rm.Recipients.Peek(c.Right)
+	justSent := len(r.Pending) > 0 || now.Sub(r.DeliveredAt) < time.Minute
+	switch {
+	case rm.Queue.reminding(key, c.Right):
+	case c.New && c.Wrong != c.Right && justSent: // the contact is stored first, so the wedding may have found the address by itself
+		rm.reset(key, c.Right)
+	default:
+		rm.restart(key, c.Right, now)
 	}
 	return nil
 }
 
 // Follow applies the correction of an address in another of a person's weddings. It revokes the links of the wrong address, even if
 // the person has left. An upcoming wedding is also sent to the right address unless it is there already, whether or not the person
-// is kept up to date. wrong is as for [Reminder.Readdress].
+// is kept up to date. wrong is as in an [AddressChange].
 func (rm *Reminder) Follow(owner facts.Owner, wrong tracking.Address, right tracking.Method, now time.Time) {
 	p := rm.Team.EverIncluding(owner)
 	if p == nil {

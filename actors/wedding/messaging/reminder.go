@@ -181,8 +181,8 @@ func (rm *Reminder) AskAgain(dir Directory, id string, now time.Time) error {
 	return nil
 }
 
-// restart starts a person's reminders again, with one to the given address.
-func (rm *Reminder) restart(key string, to tracking.Address, now time.Time) {
+// reset forgets the reminders that a person has had, and that those to an address have failed.
+func (rm *Reminder) reset(key string, to tracking.Address) {
 	rm.Tracker.ForgetAssumed(key)
 	progress := rm.People.Reminders(key)
 	if progress.Called != "" {
@@ -192,6 +192,11 @@ func (rm *Reminder) restart(key string, to tracking.Address, now time.Time) {
 		Since:  progress.Since,
 		Failed: slices.DeleteFunc(progress.Failed, func(a tracking.Address) bool { return a == to }),
 	}
+}
+
+// restart starts a person's reminders again, with one to the given address.
+func (rm *Reminder) restart(key string, to tracking.Address, now time.Time) {
+	rm.reset(key, to)
 	m, roles := tracking.Method{Address: to}, rm.Team.ParticipantsOf(key)
 	introduced := rm.introduce(key, []tracking.Method{m}, now)
 	if !introduced && rm.Filter.Keeps(roles...) && !tracking.WasSent(rm.Recipients.Peek(to)) {

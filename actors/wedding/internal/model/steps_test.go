@@ -244,7 +244,8 @@ func (m *model) changeAddress(s *supplier) {
 	default:
 		m.log("the planner corrects the address of %s to %s", s.name, contact)
 		in.troubled = true
-		m.command(false, func() { check(m.w.Reminder().Readdress(s.name, wrong, in.Address, m.now)) })
+		correction := messaging.AddressChange{Wrong: wrong, Right: in.Address, New: true}
+		m.command(false, func() { check(m.w.Reminder().Readdress(s.name, correction, m.now)) })
 	}
 }
 
