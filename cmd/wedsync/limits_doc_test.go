@@ -168,7 +168,7 @@ func parseAmount(text string) (int64, error) {
 var (
 	quoted     = regexp.MustCompile("`([^`\n]+)`")
 	isMax      = regexp.MustCompile(`^[a-z]+\.([mM]ax[A-Z]\w*|Config\.\w+|Limits\.\w+)$`)
-	isLimit    = regexp.MustCompile(`^[a-z]+\.([mM]ax[A-Z]\w*|Config\.(Max|Queue|Per|Refusals|Hold)\w*|Limits\.\w+)$`)
+	isLimit    = regexp.MustCompile(`^[a-z]+\.([mM]ax[A-Z]\w*|Config\.(Max|Queue|Per|Refusals|Buffer)\w*|Limits\.\w+)$`)
 	withStatus = regexp.MustCompile(" ([1-5][0-9][0-9])(,|$)")
 	snake      = regexp.MustCompile(`^[a-z]+(_[a-z]+)*$`)
 )

@@ -3,12 +3,11 @@ package main
 import "strings"
 
 // internalLimits need no row in docs/reference/limits.md. They only shorten text, cap a wait or size a buffer, or the page of
-// their feature describes them. Those of package wedding are aliases of documented limits.
+// their feature describes them.
 var internalLimits = strings.Fields(`
-	wedding.MaxCommentChars wedding.MaxItems wedding.MaxPreflightDays wedding.MaxRemarkChars
 	access.maxWrites address.maxDigits address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords
 	analytics.maxBatchWait analytics.maxFilterBytes analytics.maxPoints analytics.maxRetry analytics.maxWindows
-	api.MaxDraftBytes api.maxHistoryBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
+	runsheets.MaxDraftBytes channels.maxHistoryBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
 	client.maxProblem client.maxWait cluster.maxKeys
 	contacts.maxReplaced contacts.maxTries convert.maxPeople convert.MaxWebhookText delivery.maxDrain
 	delivery.maxInterval delivery.maxPostponeDelay delivery.maxRefusalDelay
