@@ -82,7 +82,7 @@ linters:
             - { pkg: github.com/wedsync/wedsync/cmd, desc: &down "imports point down; see the layers in ARCHITECTURE.md" }
             - { pkg: github.com/wedsync/wedsync/loadtest, desc: *down }
         actors:
-          files: ["${config-path}/actors/**", "!${config-path}/actors/**/*test/*.go", "!$test"]
+          files: ["${config-path}/actors/**", "!${config-path}/actors/**/*test/*.go", "!${config-path}/actors/tree/simulation/**", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cmd, desc: *down }
             - { pkg: github.com/wedsync/wedsync/loadtest, desc: *down }
@@ -410,20 +410,20 @@ linters:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/space$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/bus$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/integrity$, desc: *down }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/cores$, desc: *down }
         journal-natsconn:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,cores}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/natsconn$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/durability$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/nodehealth$, desc: *down }
         journal-layout:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,nodehealth}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,cores,natsconn,durability,nodehealth}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/layout$, desc: *down }
-        journal-logerr:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,nodehealth,layout}/*.go", "!$test"]
+        journal-debounce:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,cores,natsconn,durability,nodehealth,layout}/*.go", "!$test"]
           deny:
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/logerr$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/debounce$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/unread$, desc: *down }
 

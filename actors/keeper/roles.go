@@ -13,6 +13,6 @@ func (s *Service) NeedsRefresh(e *wedding.Entry) bool {
 // ShowRoles resolves the roles in a reader's copy of a wedding that has never been refreshed, such as an earlier release's past wedding.
 func (s *Service) ShowRoles(w *wedding.Wedding) {
 	if w != nil && w.ContactRoles == "" {
-		team.Team(w.Participants).ResolveRoles(s.Policy())
+		w.Participants.ResolveRoles(s.Policy())
 	}
 }

@@ -29,6 +29,7 @@
 //	├─ space          deleting, purging and evicting messages; enlarging a stream
 //	│  bus            messages between nodes
 //	│  integrity      finding and reporting damaged files
+//	│  cores          administering the core nodes
 //	│
 //	├─ natsconn       the five connections, and following reconnects and elections
 //	│  durability     syncing a single node's files
@@ -40,8 +41,8 @@
 //	   debounce       saving several changes with one write
 //	   unread         how far this node's readers are
 //
-// The remaining packages import no part. Each has one mechanism, such as reading a stream (jsclient),
-// releasing scheduled deliveries (scheduled) or administering the core nodes (cores).
+// The remaining packages import no part but logerr. Each has one mechanism, such as reading a stream (jsclient) or
+// releasing scheduled deliveries (scheduled).
 //
 // # Where to make a change
 //

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/edge/internal/period"
+	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 

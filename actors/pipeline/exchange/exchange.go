@@ -42,10 +42,12 @@ type Service struct {
 // Prepare returns the connection for one attempt of a delivery from the log. A system that keeps a record receives the wedding as
 // it is now, and values identifies that state. retry means that the delivery has had an earlier attempt.
 func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) (_ contract.Connection, values string) {
-	if writer := s.Records.Prepare(ctx, conn, d, retry); writer != nil {
-		return writer, writer.Values()
+	writer := s.Records.Prepare(ctx, conn, d, retry)
+	if writer == nil {
+		return conn, ""
 	}
-	return conn, ""
+	values = writer.Values()
+	return writer, values
 }
 
 // Deliver makes an attempt with the result of Prepare, and fills in a. The caller must then free its call slot.

@@ -95,7 +95,7 @@ func (p *preparation) isRemoval(w *wedding.Wedding) bool {
 
 // hasLeft reports whether the record may have a wedding that no longer admits its owner.
 func (p *preparation) hasLeft(w *wedding.Wedding) bool {
-	return team.Team(w.Participants).EverIncluding(p.viewer(w)) != nil && tracking.WasSent(w.Recipients.Peek(p.address()))
+	return w.Participants.EverIncluding(p.viewer(w)) != nil && tracking.WasSent(w.Recipients.Peek(p.address()))
 }
 
 // read returns the delivery's wedding, or nil if there is none.

@@ -134,7 +134,7 @@ func (d *PreparedEdit) add(ev *event.Event, st *facts.Statement, e Edit, now tim
 
 // reaches reports whether a participant's channels get the edit's events. They do not if it changes only other suppliers' bookings.
 func (e Edit) reaches(w *wedding.Wedding, p *team.Participant) bool {
-	participants := team.Team(w.Participants)
+	participants := w.Participants
 	concerns := func(name string) bool {
 		return participants.HolderOf(name) == nil || slices.Contains(participants.BookingsOf(p.Owner), name)
 	}

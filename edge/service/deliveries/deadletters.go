@@ -11,8 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/edge/internal/period"
 	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/visible"
 )

@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
-	"github.com/wedsync/wedsync/edge/internal/period"
+	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/visible"
 )

@@ -9,9 +9,9 @@ import (
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/internal/period"
 	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/visible"
 )

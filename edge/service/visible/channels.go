@@ -33,6 +33,7 @@ func HidesAnswers(c op.Caller, channel string) bool { return !c.Limited() && !c.
 // Secrecy ranks data by the right that reading it requires.
 type Secrecy int
 
+// The ranks, least secret first.
 const (
 	NoData Secrecy = iota
 	ChannelEvents

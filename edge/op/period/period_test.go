@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/edge/internal/period"
+	"github.com/wedsync/wedsync/edge/op/period"
 )
 
 func TestPeriodInATimeZone(t *testing.T) {
