@@ -34,6 +34,7 @@ func (e *Entry) useAccount(account *Entry) {
 		return
 	}
 	e.secrets = account.secrets
+	e.readdressed = e.readdressed || account.readdressed
 	e.complete = func(in event.Integration) event.Integration { return withAccountSettings(in, &account.Integration) }
 }
 

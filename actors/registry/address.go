@@ -36,7 +36,10 @@ func (e *Entry) Callable() (contract.Connection, error) {
 			problems = append(problems, contract.Problem{Field: "settings", Reason: "point to " + to + ", which does not use TLS; delivery.requireTLS forbids that"})
 		}
 	}
-	called := e.complete(e.Integration)
+	called := e.Integration
+	if e.readdressed { // adding the account's settings is slow, and lists of integrations call this for each one
+		called = e.complete(called)
+	}
 	if entered := called.SecretsFor; len(entered) > 0 {
 		secrets, err := e.secrets()
 		if err != nil {

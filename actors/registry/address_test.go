@@ -88,6 +88,28 @@ func TestSecretsStayWithTheirAddress(t *testing.T) {
 	}
 }
 
+func TestSecretsOfASharedAccountStayWithTheirAddress(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	moveTo := func(host string) {
+		settings := `{"host":"` + host + `","username":"planner","from":"planner@example.com","to":"office@example.com"}`
+		put(t, n.Registry, event.Integration{ID: "planner", Vendor: "email", Settings: json.RawMessage(settings)})
+	}
+	moveTo("smtp.example.com")
+	if err := n.SetSecrets(t.Context(), "planner", map[string]event.Secret{"password": event.SecretOf("one")}); err != nil {
+		t.Fatal(err)
+	}
+	put(t, n.Registry, event.Integration{ID: "alice", Vendor: "email", Account: "planner", Settings: json.RawMessage(`{"to":"alice@example.com"}`)})
+	moveTo("elsewhere.example")
+	if why := callable(t, n.Registry, "alice"); !strings.Contains(why, "elsewhere.example") || !strings.Contains(why, "enter it again") {
+		t.Errorf("after the account has moved: %q", why)
+	}
+	moveTo("smtp.example.com")
+	if why := callable(t, n.Registry, "alice"); why != "" {
+		t.Errorf("after the account has moved back: %s", why)
+	}
+}
+
 func TestPlainAddressesAndRequireTLS(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t, t.TempDir())

@@ -31,6 +31,8 @@ type Entry struct {
 	complete   func(event.Integration) event.Integration // adds the account's settings
 	accountErr error                                     // set if the account is missing or cannot be shared
 
+	readdressed bool // it or its account has secrets that were entered for another address; see address.go
+
 	audience uint64 // a hash of its owner and its category; see basis.go
 	index    *index // only for its fields that never change
 }
@@ -130,7 +132,8 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 func (x *index) newEntry(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := &Entry{
 		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision, index: x,
-		audience: shorthash.Number(groupKey(in.Category, in.Owner), in.ChargedTo),
+		readdressed: len(in.SecretsFor) > 0,
+		audience:    shorthash.Number(groupKey(in.Category, in.Owner), in.ChargedTo),
 		secrets: func() (event.Secrets, error) {
 			secrets, err := x.config.Sealer.Open(in.ID, sealed)
 			return withoutRetired(secrets), err
