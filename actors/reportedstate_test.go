@@ -171,7 +171,7 @@ func TestSupplierWithACancelledBookingIsNotChased(t *testing.T) {
 		c.announce(news{channel: "supplier:dashboard:1", kind: kind, payload: `"coupleId":"c1","bookingId":"flowers"`})
 	}
 	findings := func() (kinds []string) {
-		p, err := c.Weddings().Checker().Check(t.Context(), 7, c.Healths)
+		p, err := c.Weddings().Checker().Check(t.Context(), 7, c.HealthsOf)
 		c.check(err)
 		for _, f := range p.Weddings[0].Problems {
 			kinds = append(kinds, f.Kind)

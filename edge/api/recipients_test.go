@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -207,6 +208,30 @@ func TestAnswersByPhoneAreOnlyForThePlanner(t *testing.T) {
 	}
 	if last := into[list[participants.ChangedFact]](t, d.act("GET", "weddings/c1/history", "")).Items[0]; last.Fact != "start" || last.Previous == "" || last.Version != old+1 {
 		t.Errorf("the last change is %+v", last)
+	}
+}
+
+func TestPreflightAsksOnlyForTheHealthOfPendingSystems(t *testing.T) {
+	t.Parallel()
+	d := startPlannerDesk(t)
+	d.connect(t, d.vendors.Lookup("studiocloud"), "crm", "supplier:dashboard:s1", map[string]string{"supplierId": "s1"})
+	must(t, d.registry.Pause(t.Context(), "crm", event.Pause{Reason: "moving", By: "admin:x"}))
+	d.join(t, "soon", "s1", `{}`)
+	d.patch(t, "soon", `{"couple":"Ida & Ben","start":"`+inDays(3)+`"}`)
+	d.awaitRow("soon", "crm", tracking.StatePending)
+	var asked []string
+	p, err := d.weddings.Checker().Check(t.Context(), 7, func(ctx context.Context, ids []string) []event.Health {
+		asked = append(asked, ids...)
+		must(t, d.registry.Resume(ctx, "crm")) // the pause has kept the delivery pending, but it would hide the state
+		return []event.Health{{Integration: "crm", State: event.Open}}
+	})
+	must(t, err)
+	if !slices.Equal(slices.Compact(asked), []string{"crm"}) {
+		t.Errorf("asked for the health of %q", asked)
+	}
+	isDown := func(f readiness.Finding) bool { return f.Row == "crm" && strings.HasSuffix(f.Detail, "is down.") }
+	if !slices.ContainsFunc(p.Weddings[0].Problems, isDown) {
+		t.Errorf("the problems are %+v", p.Weddings[0].Problems)
 	}
 }
 

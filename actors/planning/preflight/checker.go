@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -22,12 +21,15 @@ type Checker struct {
 	agency string
 }
 
+// Healths returns the health of some integrations.
+type Healths func(ctx context.Context, ids []string) []event.Health
+
 // NewChecker returns a Checker for an agency's weddings, or for all if agency is empty.
 func NewChecker(s *keeper.Service, agency string) Checker { return Checker{s: s, agency: agency} }
 
-// Check checks the weddings on which somebody works from today until some days later. It calls healths at most once, and only if a
-// delivery is pending.
-func (c Checker) Check(ctx context.Context, days int, healths func(context.Context) []event.Health) (*readiness.Preflight, error) {
+// Check checks the weddings on which somebody works from today until some days later. It calls healths at most once, for the
+// integrations that have a pending delivery.
+func (c Checker) Check(ctx context.Context, days int, healths Healths) (*readiness.Preflight, error) {
 	now := c.s.Now()
 	first, last := period(now, days)
 	entries, err := c.s.Index.FindCurrent(ctx, wedding.Query{Agency: c.agency, From: first, To: last, Match: func(e *wedding.Entry) bool { return e.MayBeUpcoming(now, days) }})
@@ -50,14 +52,7 @@ func (c Checker) Check(ctx context.Context, days int, healths func(context.Conte
 		return nil, err
 	}
 	unheard := c.s.UnheardAt(ctx, c.agency)
-	dir, stalled, found := c.s.Directory(), c.stalled(ctx, healths), make([]*readiness.Readiness, len(entries))
-	damaged, err := c.s.ReadEach(ctx, entries, func(i int, w *wedding.Wedding) {
-		if w.Snapshot().Upcoming(now, days) {
-			found[i] = w.Checker().Readiness(w.Bind(dir), stalled)
-		} else {
-			found[i] = w.Checker().MovedReadiness(w.Bind(dir), stalled, now, days)
-		}
-	})
+	found, damaged, err := c.assess(ctx, entries, now, days, healths)
 	if err != nil {
 		return nil, err
 	}
@@ -74,6 +69,37 @@ func (c Checker) Check(ctx context.Context, days int, healths func(context.Conte
 	p := readiness.NewPreflightBeside(days, slices.DeleteFunc(found[:own], none), slices.DeleteFunc(found[own:], none))
 	p.Unreviewed, p.Unheard = len(unreviewed), unheard
 	return p, nil
+}
+
+// assess reads weddings and returns their readiness, which is nil for those that are damaged or outside the period. Weddings with
+// pending deliveries are assessed again once all of their integrations are known, so that one request gets the health of only those.
+func (c Checker) assess(ctx context.Context, entries []*wedding.Entry, now time.Time, days int, healths Healths) (found []*readiness.Readiness, damaged []error, err error) {
+	dir := c.s.Directory()
+	readinessOf := func(w *wedding.Wedding, stalled func(integration string) string) *readiness.Readiness {
+		if w.Snapshot().Upcoming(now, days) {
+			return w.Checker().Readiness(w.Bind(dir), stalled)
+		}
+		return w.Checker().MovedReadiness(w.Bind(dir), stalled, now, days)
+	}
+	found = make([]*readiness.Readiness, len(entries))
+	waiting, integrations := make([]*wedding.Wedding, len(entries)), make([][]string, len(entries))
+	damaged, err = c.s.ReadEach(ctx, entries, func(i int, w *wedding.Wedding) {
+		found[i] = readinessOf(w, func(integration string) string {
+			waiting[i], integrations[i] = w, append(integrations[i], integration)
+			return ""
+		})
+	})
+	ids := slices.Concat(integrations...)
+	if err != nil || len(ids) == 0 {
+		return found, damaged, err
+	}
+	stalled := c.stalled(healths(ctx, ids))
+	for i, w := range waiting {
+		if w != nil {
+			found[i] = readinessOf(w, stalled)
+		}
+	}
+	return found, damaged, nil
 }
 
 // period returns the first and the last date on which the weddings of the next days may start.
@@ -121,19 +147,16 @@ func (c Checker) sharingSuppliers(entries []*wedding.Entry) (others []*wedding.E
 }
 
 // stalled returns a function that says why an integration does not send, or returns "".
-func (c Checker) stalled(ctx context.Context, healths func(context.Context) []event.Health) func(integration string) string {
-	states := sync.OnceValue(func() map[string]event.State {
-		states := map[string]event.State{}
-		for _, h := range healths(ctx) {
-			states[h.Integration] = h.State
-		}
-		return states
-	})
+func (c Checker) stalled(healths []event.Health) func(integration string) string {
+	states := map[string]event.State{}
+	for _, h := range healths {
+		states[h.Integration] = h.State
+	}
 	return func(integration string) string {
 		if e, ok := c.s.Registry.Lookup(integration); ok && e.Integration.Paused != nil {
 			return "paused"
 		}
-		switch state := states()[integration]; state {
+		switch state := states[integration]; state {
 		case event.Healthy, event.Idle, "":
 			return ""
 		case event.Unknown:

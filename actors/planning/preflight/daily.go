@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
@@ -20,7 +19,7 @@ import (
 type Daily struct {
 	*keeper.Service
 	Schedule readiness.PreflightSchedule
-	Healths  func(context.Context) []event.Health
+	Healths  Healths
 
 	done map[string]string // by agency, the last date that needs nothing more
 }

@@ -35,7 +35,7 @@ func (svc *Service) getPreflight(ctx context.Context, in *PreflightInput) (*read
 	if in.Days < 0 || in.Days > readiness.MaxPreflightDays {
 		return nil, problem.New(problem.FieldInvalid, "days %d must be between 0 and %d", in.Days, readiness.MaxPreflightDays)
 	}
-	return visible.Weddings(ctx, svc.cfg.Weddings).Checker().Check(ctx, in.Days, svc.cfg.Engine.Healths)
+	return visible.Weddings(ctx, svc.cfg.Weddings).Checker().Check(ctx, in.Days, svc.cfg.Engine.HealthsOf)
 }
 
 func (svc *Service) publishPreflight(ctx context.Context, in *PreflightInput) (_ *PublishedPreflight, err error) {

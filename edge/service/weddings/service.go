@@ -36,7 +36,7 @@ type Publisher interface {
 
 // Engine is implemented by *actors.System.
 type Engine interface {
-	Healths(ctx context.Context) []event.Health
+	HealthsOf(ctx context.Context, ids []string) []event.Health
 }
 
 // Service has the operations. Its fields are those that in-process callers use. It is safe for concurrent use.
