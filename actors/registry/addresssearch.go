@@ -5,15 +5,21 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
-// Mentioning returns the owners, as from [event.TenantOf], of the addresses that may contain a word, whatever
-// its case and accents, or that may be a spelling of to, unless that is empty. It can return others too. It decodes no integration.
-func (o *Owners) Mentioning(word, to string) map[string]bool {
-	wanted := [][]byte{appendAlphanumeric(nil, []byte(word))}
-	if to != "" {
-		wanted = append(wanted, fragmentOf(to))
-	}
+// Mention is a word that one of an owner's addresses may contain.
+type Mention struct {
+	Owner string // as from [event.TenantOf]
+	Word  string
+}
+
+// Mentioning returns which owners' addresses may contain which words, whatever their case and accents. An address that may be a
+// spelling of to mentions all words, unless to is empty. It can return other mentions too. It decodes no integration.
+func (o *Owners) Mentioning(words []string, to string) map[Mention]bool {
+	wanted := collect.Map(words, func(word string) []byte { return appendAlphanumeric(nil, []byte(word)) })
+	fragment := fragmentOf(to)
 	var groups []string // of each record
 	records := o.r.stored(func(s *slot) bool {
 		if s.account != "" {
@@ -21,16 +27,20 @@ func (o *Owners) Mentioning(word, to string) map[string]bool {
 		}
 		return s.account != ""
 	})
-	owners := map[string]bool{}
+	mentions := map[Mention]bool{}
 	var text []byte
 	for i, s := range records {
 		_, settings, _ := bytes.Cut(s.data, []byte(`"settings"`))
 		text = appendAlphanumeric(text[:0], settings)
-		if mayHaveAccents(settings) || slices.ContainsFunc(wanted, func(w []byte) bool { return bytes.Contains(text, w) }) {
-			owners[strings.Join(strings.Split(groups[i], ";")[1:], ",")] = true
+		all := mayHaveAccents(settings) || to != "" && bytes.Contains(text, fragment)
+		for w, word := range words {
+			if all || bytes.Contains(text, wanted[w]) {
+				_, owner, _ := strings.Cut(groups[i], ";")
+				mentions[Mention{strings.ReplaceAll(owner, ";", ","), word}] = true
+			}
 		}
 	}
-	return owners
+	return mentions
 }
 
 // mayHaveAccents reports whether a JSON text may have characters beyond ASCII.

@@ -26,10 +26,14 @@ func (c *Caller) Manages(owner map[string]string, chargedTo string) bool {
 	if !c.Owns(owner) {
 		return false
 	}
-	if chargedTo == "" || chargedTo == c.Tenant() || event.AgencyOf(owner) != "" {
+	tenant := c.Tenant()
+	if tenant == "" || chargedTo == "" {
 		return true
 	}
-	own, other := event.OwnerOfTenant(c.Tenant()), event.OwnerOfTenant(chargedTo)
+	if chargedTo == tenant || event.AgencyOf(owner) != "" {
+		return true
+	}
+	own, other := event.OwnerOfTenant(tenant), event.OwnerOfTenant(chargedTo)
 	return isPartOf(own, other) || isPartOf(other, own)
 }
 

@@ -111,7 +111,7 @@ func TestOneCallMakesASupplierReachable(t *testing.T) {
 	d.awaitMessage("email", "joerg@blasmusik.example")
 	d.awaitMessage("sms", "436641234567")
 
-	for text, want := range map[string]int{"0664": 1, "huber 0664 123": 1, "0676": 0} {
+	for text, want := range map[string]int{"0664": 1, "huber 0664 123": 1, "0676": 0, "blasmusik Jörg 0664": 1, "blasmusik rosa": 0} {
 		if found := into[list[contacts.Contact]](t, d.do(t, "GET", "/api/contacts?q="+url.QueryEscape(text), "")).Items; len(found) != want {
 			t.Errorf("%q finds %+v", text, found)
 		}

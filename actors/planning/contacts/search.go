@@ -39,10 +39,13 @@ func (s *Service) sieve(words []string, sought string) (mayMatch func(*registry.
 	if len(words) == 0 {
 		return func(*registry.Contact) bool { return true }
 	}
-	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
-	addressed := s.registry.Owners.Mentioning(longest, sought)
+	mentions := s.registry.Owners.Mentioning(words, sought)
 	return func(record *registry.Contact) bool {
 		owner := event.TenantOf(record.Owner)
-		return addressed[owner] || !record.Pending.IsZero() || strings.Contains(facts.Fold(record.Name+" "+record.Role+" "+owner), longest)
+		text := facts.Fold(record.Name + " " + record.Role + " " + owner)
+		lacks := func(word string) bool {
+			return !strings.Contains(text, word) && !mentions[registry.Mention{Owner: owner, Word: word}]
+		}
+		return !record.Pending.IsZero() || !slices.ContainsFunc(words, lacks)
 	}
 }
