@@ -76,7 +76,7 @@ func (el *EventStore) HistoryOf(ctx context.Context, pattern string, limit int) 
 	if err := el.cfg.Conns.Alive(); err != nil {
 		return nil, err
 	}
-	entries, err := tail{log: el, subject: subject, limit: limit}.last(ctx, pattern)
+	entries, err := tail{log: el, subject: subject, all: pattern == "**", limit: limit}.last(ctx, pattern)
 	for i := range entries {
 		entries[i].Prev = 0
 	}
@@ -89,6 +89,7 @@ func (el *EventStore) HistoryOf(ctx context.Context, pattern string, limit int) 
 type tail struct {
 	log     *EventStore
 	subject string
+	all     bool   // the subject matches every channel
 	newest  uint64 // 0 if unknown
 	limit   int
 }
@@ -106,8 +107,18 @@ func (t tail) last(ctx context.Context, name string) ([]Entry, error) {
 	return entries, nil
 }
 
+// count returns at least the number of matching events, and the log's first and last sequence. An exact count lists every
+// matching channel, so it is avoided if all of them match.
+func (t tail) count(ctx context.Context) (total, first, last uint64, err error) {
+	if !t.all {
+		return t.log.cfg.Jet.Count(ctx, layout.Events, t.subject)
+	}
+	first, last, err = t.log.cfg.Jet.Bounds(ctx, layout.Events)
+	return last + 1 - first, first, last, err
+}
+
 func (t tail) read(ctx context.Context) ([]Entry, error) {
-	total, first, last, err := t.log.cfg.Jet.Count(ctx, layout.Events, t.subject)
+	total, first, last, err := t.count(ctx)
 	if err != nil || total == 0 {
 		return nil, err
 	}
