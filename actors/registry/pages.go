@@ -45,6 +45,18 @@ func (r *Registry) IntegrationsAfter(like event.Integration, expected int) iter.
 	}
 }
 
+// MappingsAfter yields a copy of each mapping whose ID follows after, in the order of their IDs. expected is how many the caller
+// will probably take.
+func (r *Registry) MappingsAfter(after string, expected int) iter.Seq[event.Mapping] {
+	return func(yield func(event.Mapping) bool) {
+		for id := range ascending(r, maps.All(r.index.mappings), after, expected, func(*route) bool { return true }) {
+			if m, ok := r.Mapping(id); ok && !yield(m) {
+				return
+			}
+		}
+	}
+}
+
 // slotsWith yields the slots whose owner has all of the given variables, by ID. vars must not be empty.
 func (x *index) slotsWith(vars map[string]string) iter.Seq2[string, *slot] {
 	return func(yield func(string, *slot) bool) {

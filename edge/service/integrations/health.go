@@ -10,7 +10,6 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
-	"github.com/wedsync/wedsync/edge/service/mappings"
 	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
@@ -111,12 +110,6 @@ const testFailedReason = "its last test failed"
 
 // UnmappedReason is the reason in the health of a working integration that no mapping sends events to.
 const UnmappedReason = "no mapping sends events to it"
-
-// Feeds reports whether a mapping can send events to an integration.
-func (svc *Service) Feeds(m *mappings.Mapping, in *Integration) bool {
-	mapping, integration := m.Event(m.ID), in.event(in.ID)
-	return svc.cfg.Mappings.Feeds(&mapping, &integration)
-}
 
 // markUnmapped sets UnmappedReason for the working integrations that no mapping feeds. An account needs no mapping,
 // because other integrations send through it. It sets testFailedReason for the others, as far as that applies.

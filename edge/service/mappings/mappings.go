@@ -76,10 +76,18 @@ func (svc *Service) Visible(ctx context.Context, id string) (event.Mapping, erro
 }
 
 func (svc *Service) listMappings(ctx context.Context, in *op.PageInput) (*op.Page[Mapping], error) {
-	c := op.CallerOf(ctx)
-	all := slices.DeleteFunc(svc.cfg.Registry.Mappings(), func(m event.Mapping) bool { return svc.mappingProblem(c, &m) != nil })
-	slice, next := op.Paginate(all, in.After, in.Limit, func(m event.Mapping) string { return m.ID })
-	return op.Listed(lists.Map(slice, svc.View), next), nil
+	c, out := op.CallerOf(ctx), op.Page[Mapping]{Items: []Mapping{}}
+	for m := range svc.cfg.Registry.MappingsAfter(in.After, in.Limit+1) {
+		if svc.mappingProblem(c, &m) != nil {
+			continue
+		}
+		if len(out.Items) == max(in.Limit, 1) {
+			out.Next = out.Items[len(out.Items)-1].ID
+			break
+		}
+		out.Items = append(out.Items, svc.View(m))
+	}
+	return &out, nil
 }
 
 func (svc *Service) getMapping(ctx context.Context, in *Ref) (*Mapping, error) {
@@ -173,10 +181,21 @@ func (svc *Service) deleteMapping(ctx context.Context, in *Ref) (err error) {
 
 // To returns the mappings that name any of some integrations as a target.
 func (svc *Service) To(ctx context.Context, integrations []string) ([]Mapping, error) {
-	wanted := func(t event.Target) bool { return slices.Contains(integrations, t.Integration) }
+	named := func(t event.Target) bool { return slices.Contains(integrations, t.Integration) }
+	return svc.listFor(ctx, integrations, func(m *event.Mapping) bool { return slices.ContainsFunc(m.Targets, named) })
+}
+
+// Feeding returns the mappings that can send events to an integration, directly or through its category.
+func (svc *Service) Feeding(ctx context.Context, integration string) ([]Mapping, error) {
+	e, exists := svc.cfg.Registry.Lookup(integration)
+	return svc.listFor(ctx, []string{integration}, func(m *event.Mapping) bool { return exists && svc.Feeds(m, &e.Integration) })
+}
+
+// listFor returns the wanted mappings that the caller can access, among those that may lead to some integrations.
+func (svc *Service) listFor(ctx context.Context, integrations []string, wanted func(*event.Mapping) bool) ([]Mapping, error) {
 	return op.Run(ctx, svc.cfg.Audit, "list-mappings", op.Needs(access.MappingsRead), func(ctx context.Context) (found []Mapping, _ error) {
 		for _, m := range svc.cfg.Registry.MappingsFor(integrations) {
-			if slices.ContainsFunc(m.Targets, wanted) && svc.mappingProblem(op.CallerOf(ctx), &m) == nil {
+			if wanted(&m) && svc.mappingProblem(op.CallerOf(ctx), &m) == nil {
 				found = append(found, svc.View(m))
 			}
 		}

@@ -2,7 +2,6 @@ package operator
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -155,8 +154,7 @@ func mappingsTo(v *site.Visit, in *integrations.Integration) ([]mappings.Mapping
 	if !v.May(access.MappingsRead) {
 		return nil, nil
 	}
-	all, err := op.Items(v.Mappings.List(v.Context(), op.Everything()))
-	return slices.DeleteFunc(all, func(m mappings.Mapping) bool { return !v.Integrations.Feeds(&m, in) }), err
+	return v.Mappings.Feeding(v.Context(), in.ID)
 }
 
 // rulesIn describes the rules of the mapping's target for this integration.
