@@ -106,6 +106,19 @@ func TestExpressionIsStoredAsString(t *testing.T) {
 	}
 }
 
+func TestOnlyUnfinishedSetupsCanBeContinued(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for _, id := range []string{"begun", "moving", "working"} {
+		n.connect(t, id, map[string]string{"supplierId": id})
+	}
+	must(t, n.registry.Pause(t.Context(), "begun", event.Pause{Reason: "it is being connected", By: "key:tester"}))
+	must(t, n.registry.Pause(t.Context(), "moving", event.Pause{Reason: "moving", By: "key:tester"}))
+	page := n.signedIn(t, adminKey).get("/admin/connect")
+	page.shows(t, "/admin/connect/begun")
+	page.hides(t, "/admin/connect/moving", "/admin/connect/working")
+}
+
 func TestSwitchingOnSavesTheMapping(t *testing.T) {
 	t.Parallel()
 	n := start(t)

@@ -1,6 +1,7 @@
 package integrations
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -11,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -149,6 +151,22 @@ func (svc *Service) listIntegrations(ctx context.Context, in *Filter) (*op.Page[
 		out.Items = append(out.Items, svc.View(e))
 	}
 	return &out, nil
+}
+
+// Paused returns the paused integrations that the caller can access, sorted by id.
+func (svc *Service) Paused(ctx context.Context) ([]Integration, error) {
+	mayBePaused := func(record []byte) bool { return bytes.Contains(record, []byte(`"paused"`)) }
+	return op.Run(ctx, svc.cfg.Audit, "list-integrations", op.Needs(access.IntegrationsRead), func(ctx context.Context) (found []Integration, _ error) {
+		for _, in := range svc.cfg.Registry.IntegrationsWith(mayBePaused) {
+			if in.Paused == nil {
+				continue
+			}
+			if e, err := visible.Integration(ctx, svc.cfg.Registry, in.ID); err == nil {
+				found = append(found, svc.View(e))
+			}
+		}
+		return found, nil
+	})
 }
 
 func (svc *Service) getIntegration(ctx context.Context, in *Ref) (*Integration, error) {

@@ -60,7 +60,7 @@ func (h *Handler) chooseVendor(v *site.Visit) (site.Screen, error) {
 	if chosen == "" {
 		search := v.Trimmed("q")
 		var begun []site.Member
-		all, _ := op.Items(v.Integrations.List(v.Context(), integrations.Filter{Limit: op.NoLimit})) // on error, omit the unfinished setups
+		all, _ := v.Integrations.Paused(v.Context()) // on error, omit the unfinished setups
 		for _, in := range all {
 			if m := (site.Member{Integration: in}); m.Begun() {
 				begun = append(begun, m)
