@@ -18,22 +18,22 @@ const auditShown = 50
 
 // auditView is the view model of the audit page.
 type auditView struct {
-	filter   reports.AuditFilter
-	names    map[string]string // integration names by ID
-	mappings map[string]string // mapping titles by ID
-	couple   site.CoupleFunc
-	rows     []analytics.AuditRow
-	next     string
-	wrong    string // error shown instead of the rows
+	filter  reports.AuditFilter
+	names   map[string]string      // integration names by ID
+	mapping func(id string) string // returns a title, or ""
+	couple  site.CoupleFunc
+	rows    []analytics.AuditRow
+	next    string
+	wrong   string // error shown instead of the rows
 }
 
 // newAuditView reads the filter from the URL. It returns the view even if the filter is invalid.
 func newAuditView(v *site.Visit) (x *auditView, err error) {
-	x = &auditView{names: v.Titles(), mappings: v.MappingTitles(), couple: v.Couple, filter: reports.AuditFilter{
+	x = &auditView{names: v.Titles(), mapping: v.MappingTitle, couple: v.Couple, filter: reports.AuditFilter{
 		Actor: v.Trimmed("actor"), Action: v.Trimmed("action"), Target: v.Trimmed("target"), Outcome: v.Trimmed("outcome"),
 		Paging: op.Paging{Since: v.Trimmed("since"), Until: v.Trimmed("until"), After: v.Query("after"), Limit: auditShown},
 	}}
-	x.filter.Target, err = x.idOf(x.filter.Target)
+	x.filter.Target, err = x.idOf(v, x.filter.Target)
 	return x, err
 }
 
@@ -65,17 +65,17 @@ func (x *auditView) older() string {
 }
 
 // idOf resolves the text of the target filter to the ID of an integration or mapping.
-func (x *auditView) idOf(text string) (string, error) {
+func (x *auditView) idOf(v *site.Visit, text string) (string, error) {
 	id, err := site.IDIn(x.names, "integrations", text)
-	if err == nil && x.names[id] == "" {
-		return site.IDIn(x.mappings, "mappings", text)
+	if err == nil && id != "" && x.names[id] == "" {
+		return site.IDIn(v.MappingTitles(), "mappings", text)
 	}
 	return id, err
 }
 
 // selection returns the display name of the target filter.
 func (x *auditView) selection() string {
-	return cmp.Or(x.names[x.filter.Target], site.NameOrID(x.mappings, x.filter.Target))
+	return cmp.Or(x.names[x.filter.Target], x.mapping(x.filter.Target), x.filter.Target)
 }
 
 // targetName returns the display name of a record's target.
@@ -84,7 +84,7 @@ func (x *auditView) targetName(r *analytics.AuditRow) string {
 	case strings.HasPrefix(r.Action, "integration."), r.Action == "dead.replay_many":
 		return site.NameOrID(x.names, r.Target)
 	case strings.HasPrefix(r.Action, "mapping."):
-		return site.NameOrID(x.mappings, r.Target)
+		return cmp.Or(x.mapping(r.Target), r.Target)
 	case strings.HasPrefix(r.Action, "wedding."):
 		return x.couple(r.Target, "").Name
 	}
@@ -97,7 +97,7 @@ func (x *auditView) targetURL(r *analytics.AuditRow) string {
 	switch {
 	case (kind == "integration" || r.Action == "dead.replay_many") && x.names[r.Target] != "":
 		return site.IntegrationURL(r.Target)
-	case kind == "mapping" && x.mappings[r.Target] != "":
+	case kind == "mapping" && x.mapping(r.Target) != "":
 		return site.MappingURL(r.Target, "")
 	case kind == "wedding":
 		return x.couple(r.Target, "").URL

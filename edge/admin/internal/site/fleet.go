@@ -20,8 +20,9 @@ type Member struct {
 	Health event.Health
 
 	// A Fleet sets these fields.
-	Folded   bool      // the overview lists it under its account
-	Troubled []*Member // the folded addresses that need attention for reasons of their own
+	Folded            bool      // the overview lists it under its account
+	Troubled          []*Member // the folded addresses that need attention for reasons of their own
+	title, lowerTitle string
 }
 
 // About returns the vendor and owner, unless the title already contains them.
@@ -157,6 +158,8 @@ func findFleet(v *Visit) (*Fleet, error) {
 	for _, in := range integrations {
 		at, ok := slices.BinarySearchFunc(healths, in.ID, func(h event.Health, id string) int { return strings.Compare(h.Integration, id) })
 		m := Member{Integration: in, Health: event.Health{State: event.Unknown}}
+		m.title = in.Title()
+		m.lowerTitle = strings.ToLower(m.title)
 		if ok {
 			m.Health = healths[at]
 		}
@@ -170,8 +173,8 @@ func findFleet(v *Visit) (*Fleet, error) {
 		f.count(&f.Members[i])
 	}
 	f.Vendors = byName(f.Vendors)
-	slices.SortStableFunc(f.Members, func(a, b Member) int {
-		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), cmp.Compare(b.stuck(), a.stuck()), strings.Compare(strings.ToLower(a.Title()), strings.ToLower(b.Title())))
+	slices.SortFunc(f.Members, func(a, b Member) int {
+		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), cmp.Compare(b.stuck(), a.stuck()), strings.Compare(a.lowerTitle, b.lowerTitle), strings.Compare(a.ID, b.ID))
 	})
 	return f, nil
 }

@@ -13,20 +13,23 @@ import (
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/mappings"
 )
 
 // Pages show integrations by name, and accept either a name or an ID as input.
 
 // Titles returns the display names of integrations by ID. If two share a name, their IDs are appended.
 func (v *Visit) Titles() map[string]string {
-	names, times := map[string]string{}, map[string]int{}
-	for _, m := range v.FleetMembers() {
-		names[m.ID] = m.Title()
-		times[strings.ToLower(names[m.ID])]++
+	members := v.FleetMembers()
+	names, times := make(map[string]string, len(members)), make(map[string]int, len(members))
+	for i := range members {
+		times[members[i].lowerTitle]++
 	}
-	for id, name := range names {
-		if times[strings.ToLower(name)] > 1 {
-			names[id] += " (" + id + ")"
+	for i := range members {
+		m := &members[i]
+		names[m.ID] = m.title
+		if times[m.lowerTitle] > 1 {
+			names[m.ID] += " (" + m.ID + ")"
 		}
 	}
 	return names
@@ -54,6 +57,15 @@ func (v *Visit) MappingTitles() map[string]string {
 		}
 	}
 	return names
+}
+
+// MappingTitle returns the title of one mapping, or "" if it is missing or hidden.
+func (v *Visit) MappingTitle(id string) string {
+	if !v.May(access.MappingsRead) {
+		return ""
+	}
+	m, _ := v.Mappings.Get(v.Context(), mappings.Ref{ID: id}) // on error, pages fall back to the ID
+	return m.Title
 }
 
 // NameOrID returns the name of an integration or mapping, or its ID if it no longer exists.
