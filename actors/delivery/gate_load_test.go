@@ -21,6 +21,8 @@ type caller struct {
 	stop    chan struct{}
 }
 
+var callsStarted atomic.Int64
+
 func (c *caller) run(g *delivery.Gate, inFlight *atomic.Int64, most *atomic.Int64) {
 	wake := make(chan struct{}, 1)
 	ended := make(chan struct{}, 1000)
@@ -40,11 +42,12 @@ func (c *caller) run(g *delivery.Gate, inFlight *atomic.Int64, most *atomic.Int6
 			now := inFlight.Add(1)
 			for old := most.Load(); now > old && !most.CompareAndSwap(old, now); old = most.Load() {
 			}
+			took := c.took + time.Duration(callsStarted.Add(1)%1000) // if calls ended together, the scheduler would decide who is next
 			go func() {
 				if c.stop != nil {
 					<-c.stop
 				} else {
-					<-time.After(c.took)
+					<-time.After(took)
 				}
 				inFlight.Add(-1)
 				ended <- struct{}{}
