@@ -410,19 +410,25 @@ linters:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/space$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/bus$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/integrity$, desc: *down }
-            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/cores$, desc: *down }
         journal-natsconn:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,cores}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/natsconn$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/durability$, desc: *down }
+        journal-cores:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/cores$, desc: *down }
+        journal-nodehealth:
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores}/*.go", "!$test"]
+          deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/nodehealth$, desc: *down }
         journal-layout:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,cores,natsconn,durability,nodehealth}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores,nodehealth}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/layout$, desc: *down }
         journal-debounce:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,cores,natsconn,durability,nodehealth,layout}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores,nodehealth,layout}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/debounce$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/unread$, desc: *down }

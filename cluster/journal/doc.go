@@ -29,11 +29,13 @@
 //	├─ space          deleting, purging and evicting messages; enlarging a stream
 //	│  bus            messages between nodes
 //	│  integrity      finding and reporting damaged files
-//	│  cores          administering the core nodes
 //	│
 //	├─ natsconn       the five connections, and following reconnects and elections
 //	│  durability     syncing a single node's files
-//	│  nodehealth     the state of this node's disk and replica
+//	│
+//	├─ cores          administering the core nodes
+//	│
+//	├─ nodehealth     the state of this node's disk and replica
 //	│
 //	├─ layout         names, subjects, definitions, sizes and encodings of what is stored
 //	│
