@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -17,6 +18,8 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -124,5 +127,38 @@ func killChild(t *testing.T, dir string, count int, acknowledged map[uint64]stri
 	}
 	if err := cmd.Wait(); err == nil || cmd.ProcessState.ExitCode() != -1 {
 		t.Fatalf("the child was not killed: %v\n%s", err, stderr.String())
+	}
+}
+
+func TestInterruptedChangeOfAStreamLosesNothing(t *testing.T) {
+	t.Parallel()
+	for name, interrupt := range map[string]func(sum string) error{
+		"before the first checksum": os.Remove,
+		"before a new checksum":     func(sum string) error { return os.WriteFile(sum, []byte("420de2e0462649a1"), 0o600) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
+			j := openWith(t, cfg)
+			ev := newEvent("couple:updates:1")
+			at, epoch := mustAppend(t, j, ev), j.Epoch()
+			closeJournal(t, j)
+
+			sums, _ := filepath.Glob(filepath.Join(cfg.Dir, datadir.LogDir, blockfile.StreamsDir, "*", blockfile.DefinitionSum))
+			if len(sums) == 0 {
+				t.Fatal("found no stream")
+			}
+			for _, sum := range sums {
+				must(t, interrupt(sum))
+			}
+
+			j = openWith(t, cfg)
+			if j.Epoch() != epoch {
+				t.Errorf("the log's epoch is %s, want %s: the log counts as a new one", j.Epoch(), epoch)
+			}
+			if got, err := j.EventAt(t.Context(), at.Seq); err != nil || got.ID != ev.ID {
+				t.Errorf("EventAt(%d) = %v, %v; want %s", at.Seq, got, err, ev.ID)
+			}
+		})
 	}
 }

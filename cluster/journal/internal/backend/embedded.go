@@ -52,7 +52,7 @@ func (b *embedded) start(ctx context.Context, network *natsserver.Network, damag
 	if err := b.chooseSizes(room); err != nil {
 		return err
 	}
-	if err := damage.Unseal(b.Dir); err != nil {
+	if err := errors.Join(damage.Unseal(b.Dir), damage.CompleteDefinitions(b.Dir)); err != nil {
 		return logerr.Store(b.Path, err, "check the disk for errors")
 	}
 	b.Checker.WatchFiles()

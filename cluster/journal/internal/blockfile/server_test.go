@@ -32,6 +32,7 @@ var reviewed = []struct{ file, name, hash, reliedOn string }{
 	{"filestore.go", "msgBlock.indexCacheBuf", "b6a74c20fcfe0dac", "damage: a warning names a corrupt block before it is cut off"},
 	{"filestore.go", "fileStore.recoverFullState", "d31d077b92fee339", "damage: a further block makes the server rebuild its index"},
 	{"filestore.go", "fileStore.recoverPartialPurge", "f40eb7fc1588fc49", "damage: which blocks the server discards when it starts"},
+	{"filestore.go", "fileStore.writeStreamMeta", "f2d09537290e7d77", "blockfile: the checksum of a definition; damage: it is replaced after the definition"},
 	{"raft.go", "raft.encodeSnapshot", "f10ef9099d167972", "blockfile: the layout of a snapshot"},
 }
 
