@@ -1,6 +1,7 @@
 package core
 
 import (
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/times"
@@ -67,9 +68,13 @@ func (m RequestTrial) apply(in *Inbox) {
 func (in *Inbox) candidate(head *Task) (next *Task) {
 	var seen laneOffsets
 	seen.isRepeat(head)
-	for _, t := range in.Behind(head) {
+	behind := in.Behind(head)
+	for i, t := range behind {
 		if seen.isRepeat(t) || head.trial.probing && !otherWeddings(head, t) {
 			continue
+		}
+		if seen.mayRepeat(t, behind[i+1:]) {
+			break
 		}
 		if !t.Retry.Refusal.Permanent {
 			return t
@@ -98,6 +103,13 @@ func (m *laneOffsets) isRepeat(t *Task) bool {
 	repeat := d.EventSeq <= max(last.seq, m.ordinary.seq) // only critical deliveries overtake
 	last.seq = max(last.seq, d.EventSeq)
 	return repeat
+}
+
+// mayRepeat reports whether a task that is older than a critical one before it might be a repeat, because one follows among the
+// later tasks. It looks like a task that was overtaken, so it can be neither tried nor passed.
+func (m *laneOffsets) mayRepeat(t *Task, later []*Task) bool {
+	ahead := *m
+	return sequenced(t.Delivery) && t.Delivery.EventSeq < m.critical.seq && slices.ContainsFunc(later, ahead.isRepeat)
 }
 
 // dueAt returns the earliest time of a task's next attempt.

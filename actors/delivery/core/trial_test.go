@@ -107,6 +107,26 @@ func TestRepeatsGetNoTrial(t *testing.T) {
 	}
 }
 
+func TestOlderTaskBehindACriticalOneGetsATrialUnlessRepeatsFollow(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		lane  []uint64 // 4 and 5 are critical
+		trial bool
+	}{
+		{[]uint64{5, 3, 6}, true},        // 5 has overtaken 3
+		{[]uint64{5, 3, 4, 5, 6}, false}, // after a crash, the events from 3 are offered again
+	} {
+		h := queuedLane(c.lane...)
+		for task := range h.Tasks() {
+			task.Delivery.Critical = task.Delivery.EventSeq == 4 || task.Delivery.EventSeq == 5
+		}
+		h.refuse(t, 5)
+		if next := h.Next(h.now); (next != nil) != c.trial {
+			t.Errorf("in the lane %v, the trial is %+v", c.lane, next)
+		}
+	}
+}
+
 func TestSkippedTrialKeepsTheHead(t *testing.T) {
 	t.Parallel()
 	h := queuedLane(1, 2)
