@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
 // Messages through a shared account cost the account's holder money, so each owner has a daily budget for them.
@@ -38,6 +40,7 @@ type budget struct {
 	Charged  []string `json:"charged,omitempty"` // hashes of the latest deliveries, oldest first
 
 	Authors map[string]int `json:"authors,omitempty"` // today's messages by author; the rest are the product's
+	Others  int            `json:"others,omitempty"`  // today's messages that were about no change of a wedding, such as forms
 	Refused int            `json:"refused,omitempty"` // today, by an account's ceiling
 
 	Agencies map[string]int `json:"agencies,omitempty"` // today's messages through an account, by the hash of the agency
@@ -46,18 +49,21 @@ type budget struct {
 // today starts a new day if necessary, and returns its number of messages.
 func (b *budget) today(now time.Time) int {
 	if b.Messages.advance(now, 24*time.Hour) {
-		b.Authors, b.Agencies, b.Refused = nil, nil, 0
+		b.Authors, b.Agencies, b.Others, b.Refused = nil, nil, 0, 0
 	}
 	return b.Messages.Count
 }
 
-func (b *budget) charged(charge string) bool { return slices.Contains(b.Charged, charge) }
+func (b *budget) charged(c charge) bool { return slices.Contains(b.Charged, c.id) }
 
 // add counts a delivery.
-func (b *budget) add(charge, author string) {
+func (b *budget) add(c charge) {
 	b.Messages.Count++
-	b.Charged = append(b.Charged[max(len(b.Charged)+1-chargesKept, 0):], charge)
-	countFor(&b.Authors, author, authorsKept)
+	b.Charged = append(b.Charged[max(len(b.Charged)+1-chargesKept, 0):], c.id)
+	countFor(&b.Authors, c.author, authorsKept)
+	if c.other {
+		b.Others++
+	}
 }
 
 // countFor counts a message for a name, unless that is empty. If there are too many names, a new one takes over the lowest
@@ -75,11 +81,14 @@ func countFor(counts *map[string]int, name string, kept int) {
 	collect.Put(counts, name, all[name]+1)
 }
 
-// exceeds reports whether an author has gone beyond both the limit and what other authors cannot take away. That is the
-// whole limit for the product, and an equal share for anybody else.
-func (b *budget) exceeds(limit int, author string) bool {
-	if author != "" {
-		return b.Messages.Count > limit && b.Authors[author] > max(limit/(len(b.Authors)+1), 1)
+// exceeds reports whether a charge's author has gone beyond both the limit and what other authors cannot take away. That is the
+// whole limit for the product, and an equal share for anybody else. Only changes count against a change.
+func (b *budget) exceeds(limit int, c charge) bool {
+	if !c.other {
+		limit += b.Others
+	}
+	if c.author != "" {
+		return b.Messages.Count > limit && b.Authors[c.author] > max(limit/(len(b.Authors)+1), 1)
 	}
 	own := b.Messages.Count
 	for _, n := range b.Authors {
@@ -88,7 +97,17 @@ func (b *budget) exceeds(limit int, author string) bool {
 	return own > limit
 }
 
-func chargeOf(d *event.Delivery) string { return shortHash(event.ResultID(d.ID, d.Replay)) }
+// charge is a delivery as a budget counts it.
+type charge struct {
+	id, author string
+	other      bool // see budget.Others
+}
+
+// chargeOf returns a delivery's charge. says is as in [Accounts.ChargeDelivery].
+func chargeOf(d *event.Delivery, says ...string) charge {
+	change := facts.IsUpdate(d.EventType) || slices.ContainsFunc(says, facts.IsUpdate) || origin.IsNotice(d)
+	return charge{id: shortHash(event.ResultID(d.ID, d.Replay)), author: d.Author, other: !change}
+}
 
 // tally is a count that starts again in each period.
 type tally struct {
@@ -133,8 +152,8 @@ func (a *Accounts) budgetError(tenant, remedy string) *event.OwnerLimitError {
 // delivery must not be sent. Any other error means that the budget could not be read or written. says has the
 // types of the events that would say the same as its message.
 func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.Delivery, says ...string) error {
-	charge, spent := chargeOf(d), false
-	addToBatch := func() bool { return a.unsaved.add(tenant, unsavedCharge{charge, d.Author}, a.limitOf(tenant), a.Now()) }
+	charge, spent := chargeOf(d, says...), false
+	addToBatch := func() bool { return a.unsaved.add(tenant, charge, a.limitOf(tenant), a.Now()) }
 	if addToBatch() {
 		return nil
 	}
@@ -144,8 +163,8 @@ func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.D
 			if b.charged(charge) || addToBatch() { // the day's first batch begins once the budget has been read
 				return false
 			}
-			b.add(charge, d.Author)
-			spent = b.exceeds(a.limitOf(tenant), d.Author) && !exempt
+			b.add(charge)
+			spent = b.exceeds(a.limitOf(tenant), charge) && !exempt
 			return !spent
 		})
 	}

@@ -86,7 +86,7 @@ func (a *Accounts) ChargeCeiling(ctx context.Context, in *event.Integration, d *
 			b.Refused++
 			return true
 		}
-		b.add(charge, d.Author)
+		b.add(charge)
 		countFor(&b.Agencies, agency, agenciesKept)
 		return true
 	})

@@ -93,7 +93,8 @@ func TestBudgetKeepsAShareForEachAuthor(t *testing.T) {
 			stored, _ := json.Marshal(b)
 			_ = json.Unmarshal(stored, &next)
 			next.today(morning)
-			if next.add("charge", author); !next.exceeds(limit, author) {
+			c := charge{id: "charge", author: author}
+			if next.add(c); !next.exceeds(limit, c) {
 				b, sent = next, sent+1
 			}
 		}

@@ -16,13 +16,10 @@ const (
 	maxBatch = 64
 )
 
-// unsavedCharge is a delivery that a stored budget may lack.
-type unsavedCharge struct{ id, author string }
-
 // chargeBatch is what a node knows about one owner's budget today.
 type chargeBatch struct {
-	stored  int // the highest count that this node has read or written
-	charges []unsavedCharge
+	stored  int      // the highest count that this node has read or written
+	charges []charge // those that the stored budget may lack
 }
 
 // unsavedCharges holds a node's batches. It is safe for concurrent use.
@@ -41,7 +38,7 @@ func (u *unsavedCharges) today(now time.Time) map[string]*chargeBatch {
 }
 
 // add counts a delivery in memory, once. It returns false if the stored budget must decide.
-func (u *unsavedCharges) add(tenant string, c unsavedCharge, limit int, now time.Time) bool {
+func (u *unsavedCharges) add(tenant string, c charge, limit int, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	batch := u.today(now)[tenant]
@@ -58,7 +55,7 @@ func (u *unsavedCharges) add(tenant string, c unsavedCharge, limit int, now time
 }
 
 // compare notes the state of a stored budget, and returns the charges that it lacks.
-func (u *unsavedCharges) compare(tenant string, stored *budget, now time.Time) []unsavedCharge {
+func (u *unsavedCharges) compare(tenant string, stored *budget, now time.Time) []charge {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	batches := u.today(now)
@@ -67,7 +64,7 @@ func (u *unsavedCharges) compare(tenant string, stored *budget, now time.Time) [
 	}
 	batch := batches[tenant]
 	batch.stored = max(batch.stored, stored.today(now))
-	batch.charges = slices.DeleteFunc(batch.charges, func(c unsavedCharge) bool { return stored.charged(c.id) })
+	batch.charges = slices.DeleteFunc(batch.charges, stored.charged)
 	return slices.Clone(batch.charges)
 }
 
@@ -88,7 +85,7 @@ func (a *Accounts) updateBudget(ctx context.Context, tenant string, edit func(*b
 	var written *budget
 	err := updateCounter(ctx, a, budgetKey(tenant), func(b *budget) bool {
 		for _, c := range a.unsaved.compare(tenant, b, a.Now()) {
-			b.add(c.id, c.author)
+			b.add(c)
 		}
 		written = nil
 		if edit(b) {
