@@ -10,7 +10,7 @@ import (
 )
 
 // An integration is degraded if its success rate is below degradedBelow. With fewer than degradedAfter attempts,
-// the last attempt must also have failed.
+// the last attempt must also have failed. Once it is healthy again, only a new failure degrades it.
 const (
 	degradedBelow = 0.95
 	degradedAfter = 10
@@ -118,7 +118,7 @@ func (in *integration) failing() bool {
 	if n == 0 {
 		return in.breaker.Failures() > 0 && in.inbox.Len() > 0
 	}
-	return rate < degradedBelow && (n >= degradedAfter || in.breaker.Failures() > 0)
+	return rate < degradedBelow && (n >= degradedAfter && !in.recovered || in.breaker.Failures() > 0)
 }
 
 // announce records a change of state, and publishes it on integration:health:{id}.
@@ -136,6 +136,7 @@ func (in *integration) announce(holds hold.List) {
 	}
 	before := in.state
 	in.state = state
+	in.recovered = in.recovered || state == event.Healthy
 	in.since = in.cfg.Now()
 	h := in.health()
 	if h.State == event.Healthy {

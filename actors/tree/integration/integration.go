@@ -113,6 +113,7 @@ type integration struct {
 	since       time.Time
 	lastError   string
 	lastErrorAt time.Time
+	recovered   bool // no attempt has failed since the breaker closed or it was announced as healthy
 	announcing  bool // a worker is publishing a change of state
 }
 

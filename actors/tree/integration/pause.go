@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/pipeline/exchange"
@@ -71,6 +72,7 @@ func (in *integration) storePause(what string, write func(context.Context) error
 
 // askAgain forgets the vendor's responses after an admin has changed something, so that it is called immediately.
 func (in *integration) askAgain() {
+	in.recovered = in.recovered || in.breaker.State() != delivery.Closed
 	in.breaker.Reset()
 	in.blockage = blockage{}
 	in.throttled = nil

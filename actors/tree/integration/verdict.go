@@ -67,7 +67,9 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 func (in *integration) countInHealth(now time.Time, a *exchange.Result) {
 	v := a.Verdict
 	if v.Kind != contract.KindInstead { // the attempt with the other body counts
-		in.rate.Add(now, v.Kind == contract.KindDelivered)
+		delivered := v.Kind == contract.KindDelivered
+		in.rate.Add(now, delivered)
+		in.recovered = in.recovered && delivered
 	}
 	if v.Kind != contract.KindDelivered {
 		in.lastError, in.lastErrorAt = v.Reason, a.Attempt.StartedAt
@@ -150,6 +152,7 @@ func (in *integration) updateBreaker(now time.Time, fault, probe bool) {
 	if !fault {
 		if in.breaker.Success(now, probe) {
 			in.log.Info().Msg("circuit breaker closed; sending pending deliveries in order")
+			in.recovered = true
 			in.probes.forget()
 			in.resumeItself()
 		}
