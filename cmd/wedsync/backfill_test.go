@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 )
@@ -41,7 +42,7 @@ mappings:
   - {id: all, pattern: "supplier:dashboard:*", targets: [{integration: new}]}
 `))
 	if out := d.do("integrations", "backfill", "new", "--since", "1h", "--dry-run"); !strings.Contains(out, "2 deliveries would be sent") ||
-		!strings.Contains(out, "2       timeline.updated  supplier:dashboard:42") || strings.Contains(out, ":77") {
+		!strings.Contains(out, "2       timeline.updated  supplier:dashboard:42") || strings.Contains(out, ":77") || !strings.Contains(out, "the period starts at") {
 		t.Errorf("the dry run says\n%s", out)
 	}
 	for range 2 { // the second run simulates a retry after a lost response
@@ -60,6 +61,12 @@ mappings:
 		if note := <-got; note != want {
 			t.Errorf("sent was %q, want %q", note, want)
 		}
+	}
+	var whole, later backfillSum
+	d.read(&whole, "integrations", "backfill", "new", "--since", "365d", "--dry-run")
+	d.read(&later, "integrations", "backfill", "new", "--since", whole.Start.Add(time.Nanosecond).Format(time.RFC3339Nano), "--dry-run")
+	if whole.Sent != 3 || !whole.Start.After(whole.Since) || !later.Start.Equal(later.Since) {
+		t.Errorf("a year is %+v, and the period after the oldest event %+v", whole, later)
 	}
 	if out := d.answering(nil, "integrations", "backfill", "new", "--since", "yesterday"); out.code == 0 || !strings.Contains(out.errors, "field_invalid") {
 		t.Errorf("yesterday: %+v", out)

@@ -92,6 +92,7 @@ type Publisher interface {
 type Log interface {
 	channels.Log
 	deliveries.Log
+	integrations.Log
 	nodes.Log
 }
 

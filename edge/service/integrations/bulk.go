@@ -38,6 +38,7 @@ type backfilled struct {
 	Run   string    `json:"run"`
 	Since time.Time `json:"since"`
 	Until time.Time `json:"until"`
+	Start time.Time `json:"start" doc:"The real start of the period. It is later than since if the log has no events that old."`
 	resend.BackfillPart
 }
 
@@ -63,6 +64,9 @@ func (svc *Service) backfill(ctx context.Context, in *backfillInput) (_ *backfil
 	if out.Since.IsZero() || !out.Since.Before(out.Until) {
 		return nil, problem.New(problem.FieldInvalid, "since %.40q must be earlier than until; use a duration such as 24h, or an earlier time", in.Body.Since)
 	}
+	if out.Start, err = svc.startOf(ctx, out.Since, out.Until); err != nil {
+		return nil, err
+	}
 	out.BackfillPart, err = svc.cfg.Engine.Backfill(ctx, in.ID, resend.Backfill{
 		Run: out.Run, Since: out.Since, Until: out.Until, After: in.Body.After, DryRun: in.Body.DryRun,
 	})
@@ -70,6 +74,21 @@ func (svc *Service) backfill(ctx context.Context, in *backfillInput) (_ *backfil
 		return nil, problem.New(problem.IntegrationDisabled, "enable the integration first").Because(err)
 	}
 	return &out, err
+}
+
+// startOf returns the time from which the log has the events of a period.
+func (svc *Service) startOf(ctx context.Context, since, until time.Time) (time.Time, error) {
+	entries, err := svc.cfg.Log.HistoryFrom(ctx, "**", 0, 1)
+	var oldest event.Event
+	switch {
+	case err != nil:
+		return since, err
+	case len(entries) == 0, event.Decode(entries[0].Data, &oldest) == nil && oldest.AcceptedAt.After(until):
+		return until, nil
+	case oldest.AcceptedAt.After(since):
+		return oldest.AcceptedAt, nil
+	}
+	return since, nil
 }
 
 type syncProfilesInput struct {

@@ -36,6 +36,7 @@ would overwrite a newer update sent since the run started.
 type backfillPart struct {
 	Since time.Time `json:"since"`
 	Until time.Time `json:"until"`
+	Start time.Time `json:"start"`
 	resend.BackfillPart
 }
 
@@ -44,6 +45,7 @@ type backfillSum struct {
 	Run        string                 `json:"run"`
 	Since      time.Time              `json:"since"`
 	Until      time.Time              `json:"until"`
+	Start      time.Time              `json:"start"`
 	DryRun     bool                   `json:"dryRun"`
 	Sent       int                    `json:"sent"` // deliveries
 	Superseded int                    `json:"superseded"`
@@ -68,7 +70,7 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cl
 		} else if err != nil {
 			return err
 		}
-		sum.Since, sum.Until = part.Since, part.Until
+		sum.Since, sum.Until, sum.Start = part.Since, part.Until, cmp.Or(sum.Start, part.Start)
 		for _, e := range part.Events {
 			n := e.Events
 			e.Events = 0
@@ -102,6 +104,9 @@ func (s *backfillSum) show(p cli.Printer) error {
 	err := cli.List(p, shown, []string{"events", "type", "channel"}, func(e resend.BackfillCount) []string { return []string{strconv.Itoa(e.Events), e.Type, e.Channel} })
 	if more := len(s.Events) - len(shown); more > 0 {
 		p.Say("and %d more combinations of type and channel; use --json to list all", more)
+	}
+	if s.Start.After(s.Since) {
+		p.Say("the period starts at %s, because the log has no earlier events", s.Start.Format(time.RFC3339))
 	}
 	if s.DryRun {
 		p.Say("%d deliveries would be sent, %d skipped as superseded, %d events cannot be encoded", s.Sent, s.Superseded, s.Dead)
