@@ -77,6 +77,8 @@ type claims struct {
 	Info json.RawMessage `json:"info"`
 	// Viewer decides how much of a wedding the client sees on its state channels.
 	Viewer *viewer `json:"weddingViewer"`
+	// Channel belongs in a subscription token. An identity provider may use the name for anything else.
+	Channel any `json:"channel"`
 }
 
 type subClaim struct {
@@ -259,6 +261,10 @@ func (a *authority) identify(ctx context.Context, token string) (*identity, erro
 	}
 	if err := a.addOtherClaims(token, &c); err != nil {
 		return nil, err
+	}
+	grantsNothing := len(c.Channels)+len(c.Publish)+len(c.Presence)+len(c.Subs) == 0 && c.Viewer == nil
+	if channel, _ := c.Channel.(string); channel != "" && grantsNothing {
+		return nil, fmt.Errorf("this is a subscription token for %.80q; pass it to that subscription, and connect with a token that has no channel claim", channel)
 	}
 	return a.identityFrom(c)
 }

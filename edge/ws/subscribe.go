@@ -151,6 +151,12 @@ func (c *client) subscriptions() []*subscription {
 	return slices.Collect(maps.Values(c.subs))
 }
 
+func (c *client) subscribed(name string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.subs[name] != nil
+}
+
 // checkReadable returns an error unless the client's token covers p.
 func (c *client) checkReadable(p event.Pattern) *protocol.Error {
 	if who := c.identity; !who.maySubscribe(p) {

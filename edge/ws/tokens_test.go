@@ -458,3 +458,38 @@ func TestVisitors(t *testing.T) {
 	closed.send(`{"id":1,"connect":{}}`)
 	closed.wantClose(ws.CloseInvalidToken)
 }
+
+func TestSubscriptionTokenGrantsHistory(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, openJournal(t))
+	n.publish(channel, `{"n":1}`)
+	c := dialConnected(t, n, grant(t, "u", 0, nil, nil))
+	wantHistory := func(name string, events int, code uint32) {
+		t.Helper()
+		r := c.do(fmt.Sprintf(`"history":{"channel":%q,"limit":5}`, name))
+		if len(r.History.GetPublications()) != events || r.Error.GetCode() != code {
+			t.Errorf("the history of %s is %v, want %d events and the code %d", name, r, events, code)
+		}
+	}
+	wantHistory(channel, 0, ws.ErrPermissionDenied)
+	c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"token":%q}`, channel, subToken(t, "u", channel, 0)))
+	wantHistory(channel, 1, 0)
+	wantHistory("supplier:dashboard:43", 0, ws.ErrPermissionDenied)
+	c.ok(fmt.Sprintf(`"unsubscribe":{"channel":%q}`, channel))
+	wantHistory(channel, 0, ws.ErrPermissionDenied)
+}
+
+func TestSubscriptionTokenDoesNotConnect(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, openJournal(t))
+	c := n.dial(t)
+	c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, subToken(t, "u", channel, 0)))
+	if reason := c.mustNext().Push.GetDisconnect().GetReason(); !strings.Contains(reason, "subscription token for \""+channel) {
+		t.Errorf("the reason is %q", reason)
+	}
+	c.wantClose(ws.CloseInvalidToken)
+
+	for _, claims := range []jwt.MapClaims{{"sub": "u", "channel": "web", "channels": []string{channel}}, {"sub": "u", "channel": 7}} {
+		dialConnected(t, n, sign(t, claims, key)) // an identity provider's own claim
+	}
+}
