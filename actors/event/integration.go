@@ -216,6 +216,8 @@ type Mapping struct {
 	Pattern string   `json:"pattern"`
 	Types   []string `json:"types,omitempty"` // empty means all types
 	Targets []Target `json:"targets"`
+	// Offered has the types from which a contact has chosen Types in the portal. The mapping also matches the types that are offered later.
+	Offered []string `json:"offered,omitempty"`
 	// When is an optional condition. The mapping ignores events for which the expression is false.
 	When string `json:"when,omitempty"`
 	// Fields maps payload field names to expressions. Each expression adds or replaces that field in the

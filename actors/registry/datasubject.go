@@ -15,7 +15,7 @@ func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 	}
 	return func(ev *event.Event) bool {
 		texts := slices.AppendSeq([]string{ev.Channel, ev.Source, ev.ID, ev.CorrelationID}, maps.Values(ev.OwnIntent().Proposes))
-		return who.In(strings.Join(texts, "\n")) || who.Is(event.ParseWeddingName(ev.WeddingID)) || who.InJSON(ev.Payload)
+		return who.In(strings.Join(texts, "\n")) || who.Is(event.ParseWeddingName(ev.WeddingID)) || mentions(ev, who)
 	}
 }
 
@@ -33,7 +33,17 @@ func (o *Owners) belongsTo(couple *event.DataSubject, ev *event.Event) bool {
 	if !settled && couple.In(ev.Channel) && !o.mayBeOthers(couple, ev.Channel) {
 		return true
 	}
-	return len(names) == 0 && couple.InJSON(ev.Payload)
+	return len(names) == 0 && mentions(ev, couple)
+}
+
+// mentions reports whether an event's payload mentions the subject, or did so before it was sanitized.
+func mentions(ev *event.Event, who *event.DataSubject) bool {
+	for _, original := range ev.Originals {
+		if who.InJSON(original) {
+			return true
+		}
+	}
+	return who.InJSON(ev.Payload)
 }
 
 // mayBeOthers reports whether one of a channel's [event.CoupleSegments] is the ID of another couple's stored wedding.

@@ -123,7 +123,8 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 	mapped := m.evaluation.event
 	if mapped != nil && (mapped.Current != ev.Current || mapped.ID != ev.ID) { // ev is an amended copy
 		own := *ev
-		own.Payload, mapped = mapped.Payload, &own
+		own.Payload, own.Originals = mapped.Payload, mapped.Originals
+		mapped = &own
 	}
 	return mapped, m.evaluation.err
 }

@@ -175,7 +175,7 @@ func (o *evaluation) applyFields(ev *event.Event) {
 		}
 		collect.Put(&fields, o.expressions.names[i], value)
 	}
-	payload, err := json.Marshal(fields)
+	payload, err := event.Encode(fields)
 	if err == nil && len(payload) > event.MaxPayloadBytes {
 		err = fmt.Errorf("the resulting payload has %d bytes; the maximum is %d", len(payload), event.MaxPayloadBytes)
 	}
@@ -185,6 +185,6 @@ func (o *evaluation) applyFields(ev *event.Event) {
 		return
 	}
 	mapped := *ev
-	mapped.Payload = payload
+	mapped.Payload, mapped.Originals = payload, ev.Originals.Without(o.expressions.names)
 	o.event = &mapped
 }

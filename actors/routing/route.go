@@ -130,6 +130,9 @@ func Encode(match registry.Match, ev *event.Event) (body []byte, err error) {
 	return EncodeFor(ev.Agency(), match, ev)
 }
 
+// verbatim is a connection that may take payloads as the product published them, before they were sanitized.
+type verbatim interface{ Verbatim() bool }
+
 // EncodeFor is like Encode, for a message in the name of the given agency.
 func EncodeFor(agency string, match registry.Match, ev *event.Event) (body []byte, err error) {
 	defer Recovered(&err)
@@ -138,6 +141,11 @@ func EncodeFor(agency string, match registry.Match, ev *event.Event) (body []byt
 		return nil, err
 	}
 	mapped, err := match.Event(ev)
+	if v, ok := conn.(verbatim); ok && err == nil && len(ev.Originals) > 0 && v.Verbatim() {
+		published := *ev
+		published.Payload = ev.Originals.Restore(ev.Payload)
+		mapped, err = match.Reapply(&published).Event(&published)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -45,6 +45,8 @@ type Draft struct {
 	Repeats map[string]event.Stamp
 	// Unattended is set if the sender cannot correct an update, so that its problems must reach the planner instead.
 	Unattended bool
+	// Verbatim is set if the product itself has written the payload, so that webhooks get it unsanitized.
+	Verbatim bool
 }
 
 // choosesID reports whether the draft's ID is its sender's choice. wedsync derives those of webhooks and of its own events, whose

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -38,6 +39,8 @@ type Config struct {
 	// Check validates a payload against its event type. It is called for events from clients and the API. Optional.
 	Check func(eventType string, payload []byte) error
 	Guard Guard // optional
+	// Upgrade knows which releases the other nodes run. It is nil if there are none.
+	Upgrade *upgrade.Gate
 }
 
 // maxAhead is how far OccurredAt may be in the future.
@@ -204,10 +207,13 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	if event.TraceID(d.TraceParent) != "" {
 		ev.TraceParent = d.TraceParent
 	}
-	s := scanner{limits: in.limits, cleans: true}
+	s := scanner{limits: in.limits, cleans: true, keeps: d.Verbatim}
 	payload, rej := s.run(d.Payload)
 	if rej != nil {
 		return accepted{}, rej
+	}
+	if s.originals != nil && in.cfg.Upgrade.Require(upgrade.After475938d1, "") == nil { // an older node would pass them to browsers
+		ev.Originals = s.originals
 	}
 	for _, id := range []string{s.wedding, s.couple} {
 		if ev.WeddingID == "" && plainID(id) {

@@ -110,7 +110,7 @@ func (in *Ingest) appendNext(ctx context.Context, group []channelCopy, inFlight 
 // broadcast only if the broadcast alone is too large.
 func nextAppend(group []channelCopy) (events []*event.Event, size int) {
 	for i, c := range group {
-		needed := len(c.ev.Payload)
+		needed := c.ev.Size()
 		if c.at == 0 {
 			needed *= len(c.outcome.Receipts)
 		}
@@ -118,7 +118,7 @@ func nextAppend(group []channelCopy) (events []*event.Event, size int) {
 		if i > 0 && (full || c.at == 0 && c.ev.ID == group[i-1].ev.ID) { // the log would take a repeated ID for a further copy
 			break
 		}
-		events, size = append(events, c.ev), size+len(c.ev.Payload)
+		events, size = append(events, c.ev), size+c.ev.Size()
 	}
 	return events, size
 }

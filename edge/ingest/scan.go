@@ -18,12 +18,16 @@ type scanner struct {
 	limits Limits
 	cleans bool // if false, the scanner only validates
 	lists  bool // the input may be an array
+	keeps  bool // the scanner collects originals
 
 	in, out []byte
 	decoder *jsontext.Decoder
 
 	keys, elements int
 	hasSchedule    bool
+
+	changed   bool // sanitizing has changed the current top-level field
+	originals event.Originals
 
 	wedding, couple string // the top-level weddingId and coupleId, sanitized
 	statesWedding   bool   // one of those keys is present, in any letter case and with any value
@@ -118,8 +122,13 @@ func (s *scanner) members(end jsontext.Kind, member func() *Reject) *Reject {
 		if !first {
 			s.out = append(s.out, ',')
 		}
+		in, out := s.offset(), len(s.out)
 		if rej := member(); rej != nil {
 			return rej
+		}
+		if s.changed && s.keeps && s.decoder.StackDepth() == 1 {
+			s.originals.Add(s.out[out:], bytes.TrimLeft(s.in[in:s.offset()], ", \t\r\n"))
+			s.changed = false
 		}
 	}
 	return s.bracket()

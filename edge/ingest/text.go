@@ -30,7 +30,7 @@ func (s *scanner) str(key bool) ([]byte, *Reject) {
 			return nil, reject(problem.PayloadKeyInvalid, "the key %.80q contains no plain text", text)
 		}
 		if broken || plain != string(text) {
-			text = []byte(plain)
+			text, s.changed = []byte(plain), true
 			quoted, _ = jsontext.AppendQuote(nil, plain) // it is valid UTF-8
 		}
 	}

@@ -144,6 +144,6 @@ func (r row) broadcast() (ingest.Broadcast, error) {
 	slices.Sort(e.Channels)
 	return ingest.Broadcast{Channels: slices.Compact(e.Channels), Draft: ingest.Draft{
 		ID: r.ID, Type: e.Type, Payload: e.Payload, OccurredAt: cmp.Or(e.OccurredAt, time.UnixMicro(r.Created)),
-		WeddingID: string(e.WeddingID), CorrelationID: e.CorrelationID, Unattended: true, Source: "api", // the product itself
+		WeddingID: string(e.WeddingID), CorrelationID: e.CorrelationID, Unattended: true, Verbatim: true, Source: "api", // the product itself
 	}}, nil
 }

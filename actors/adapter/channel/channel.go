@@ -83,6 +83,7 @@ type channelConn struct {
 type channelBody struct {
 	Type       string          `json:"type"`
 	Payload    json.RawMessage `json:"payload"`
+	Originals  event.Originals `json:"originals,omitempty"`
 	OccurredAt time.Time       `json:"occurredAt"`
 	Via        []string        `json:"via"`
 }
@@ -96,7 +97,7 @@ func (c *channelConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false) // escaping could push the payload over the size limit
 	err := e.Encode(channelBody{
-		Type: cmp.Or(c.eventType, ev.Type), Payload: ev.Payload, OccurredAt: ev.OccurredAt,
+		Type: cmp.Or(c.eventType, ev.Type), Payload: ev.Payload, Originals: ev.Originals, OccurredAt: ev.OccurredAt,
 		Via: append(slices.Clone(ev.Via), c.id),
 	})
 	return bytes.TrimSpace(b.Bytes()), err
@@ -130,7 +131,7 @@ func (c *channelConn) Call(d *event.Delivery, now time.Time) (*event.Call, error
 		V: event.Version, ID: "evt_" + strings.TrimPrefix(d.ID, "dlv_"), Channel: channel, Type: b.Type, Payload: b.Payload,
 		OccurredAt: b.OccurredAt, AcceptedAt: now.UTC(), Source: event.IntegrationSource + c.id,
 		CorrelationID: d.CorrelationID, TraceParent: d.TraceParent, WeddingID: d.WeddingID, Via: b.Via, Origin: d.Origin, Sender: d.Author,
-		Bulk: d.Bulk, Heavy: d.Heavy,
+		Bulk: d.Bulk, Heavy: d.Heavy, Originals: b.Originals,
 	}}, nil
 }
 

@@ -203,6 +203,9 @@ func (c *genericConn) describeRecords(f *settings.Form) {
 // Encode accepts every event type.
 func (c *genericConn) Encode(ev *event.Event) (json.RawMessage, error) { return c.encode(ev) }
 
+// Verbatim reports whether the receiver gets the product's payloads unsanitized. Records and messages are for people to read.
+func (c *genericConn) Verbatim() bool { return c.format == nil }
+
 // Call builds a request without a stored wedding.
 func (c *genericConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	return c.CallFor(d, nil, now)

@@ -74,7 +74,7 @@ func (t *Task) AwaitsResend() bool { return t.Delivery.Failed != nil && t.Retry.
 func Size(d *event.Delivery) int {
 	size := 1<<10 + len(d.Body)
 	if d.Event != nil {
-		size += len(d.Event.Payload)
+		size += d.Event.Size()
 	}
 	return size
 }

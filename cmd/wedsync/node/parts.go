@@ -140,7 +140,7 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 	n.onClose(func(context.Context) { n.types.Close() })
 	n.Ingest, err = ingest.New(ingest.Config{
 		Log: n.System.Weddings().ScreenedLog(), Metrics: n.Metrics, Tracer: n.tracer, PerSecond: n.cfg.HTTP.PublishRate, Check: n.types.Check,
-		Now: n.cfg.Clock.Now, Guard: n.System.Gate(n.types),
+		Now: n.cfg.Clock.Now, Guard: n.System.Gate(n.types), Upgrade: n.Registry.Upgrade(),
 	})
 	if err != nil {
 		return err

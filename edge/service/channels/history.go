@@ -40,7 +40,7 @@ type History struct {
 // Logged is a stored event with its sequence number.
 type Logged struct {
 	Seq   uint64          `json:"seq"`
-	Event json.RawMessage `json:"event"` // exactly as stored in the log
+	Event json.RawMessage `json:"event"`
 }
 
 // TransformSchema gives the raw event field its schema in the OpenAPI document.
@@ -63,7 +63,7 @@ func (svc *Service) history(ctx context.Context, in *HistoryInput) (*History, er
 	}
 	out := History{Epoch: svc.cfg.Log.Epoch(), Offset: end, Events: make([]Logged, len(entries))}
 	for i, e := range entries {
-		out.Events[i] = Logged{e.Seq, e.Data}
+		out.Events[i] = Logged{e.Seq, event.WithoutOriginals(e.Data)}
 		out.Offset = max(out.Offset, e.Seq)
 	}
 	if more {

@@ -66,6 +66,7 @@ func (svc *Service) listDead(ctx context.Context, in *DeadPage) (*BuriedLetters,
 	for i, b := range found {
 		l := *b.Letter
 		l.Delivery.Body, l.Event.Payload = json.RawMessage("null"), json.RawMessage("null")
+		l.Event.Originals = nil
 		svc.maskTexts(l.Delivery.Integration, responseTexts(&l)...)
 		out.Items[i] = BuriedLetter{b.Seq, l}
 	}
@@ -178,6 +179,7 @@ func (svc *Service) getDead(ctx context.Context, in *DeadRef) (*BuriedLetter, er
 	if err != nil {
 		return nil, err
 	}
+	b.Letter.Event.Originals = nil
 	if l := b.Letter; visible.HidesAnswers(op.CallerOf(ctx), l.Delivery.Channel) { // the caller may still see why it failed, and replay it
 		l.Delivery.Body, l.Event.Payload = json.RawMessage("null"), json.RawMessage("null")
 	}

@@ -72,6 +72,7 @@ func (svc *Service) previewed(ctx context.Context, b *PreviewedEvent) (*event.Ev
 		return svc.cfg.Publisher.Prepare(ingest.Draft{
 			Channel: b.Channel, Type: b.Type, Payload: b.Payload, ID: b.ID, OccurredAt: b.OccurredAt,
 			Source: cmp.Or(b.Source, "api"), WeddingID: b.WeddingID, Author: op.AuthorOf(op.CallerOf(ctx).Caller),
+			Verbatim: cmp.Or(b.Source, "api") == "api" && !op.CallerOf(ctx).Bound(),
 		})
 	}
 	hasContent := b.Type != "" || b.Payload != nil || b.ID != ""
