@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 // Entry is a snapshot of an integration's configuration and secrets. It is shared and safe for concurrent use, so
@@ -69,6 +70,9 @@ func (e *Entry) connectWith(in event.Integration, values map[string]event.Secret
 	if r, ok := conn.(referrer); ok && err == nil {
 		r.UseReferenceKeys(e.index.config.Sealer.references)
 	}
+	if w, ok := conn.(messageWriter); ok && err == nil {
+		w.UseEventTypes(e.index.config.EventTypes)
+	}
 	if c, ok := conn.(contract.Calendar); ok {
 		c.UseClient(e.index.config.Google)
 	}
@@ -77,6 +81,9 @@ func (e *Entry) connectWith(in event.Integration, values map[string]event.Secret
 	}
 	return conn, err
 }
+
+// messageWriter is a connection that writes messages for people.
+type messageWriter interface{ UseEventTypes(custom.Types) }
 
 // SecretNames returns the sorted names of the integration's own secrets.
 func (e *Entry) SecretNames() ([]string, error) {

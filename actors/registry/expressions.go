@@ -12,6 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/expression"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/members"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 // ExpressionError reports that a mapping's expression is invalid or failed for an event.
@@ -175,7 +177,11 @@ func (o *evaluation) applyFields(ev *event.Event) {
 		}
 		collect.Put(&fields, o.expressions.names[i], value)
 	}
-	payload, err := event.Encode(fields)
+	var object any = fields
+	if !custom.IsBuiltIn(ev.Type) { // its messages list the values in the payload's order
+		object = members.Encode(fields, ev.Payload)
+	}
+	payload, err := event.Encode(object)
 	if err == nil && len(payload) > event.MaxPayloadBytes {
 		err = fmt.Errorf("the resulting payload has %d bytes; the maximum is %d", len(payload), event.MaxPayloadBytes)
 	}

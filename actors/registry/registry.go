@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
@@ -73,6 +74,8 @@ type Config struct {
 	Fixed      Settings              // each field that is set takes precedence over the stored one
 	// Google is the client of the Google calendars that have none of their own.
 	Google contract.OAuthClient
+	// EventTypes has the wording of the product's own event types. It may be nil.
+	EventTypes custom.Types
 	// Upgrade knows which releases the other nodes run. It is nil if there are none.
 	Upgrade *upgrade.Gate
 }

@@ -82,6 +82,8 @@
 "%d updates": "%d Änderungen"
 "several weddings": "mehrere Hochzeiten"
 "Before": "Davor"
+"(shortened)": "(gekürzt)"
+"Not shown": "Nicht angezeigt"
 "%d more": "%d weitere"
 "We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.": "Wir versuchen es weiter und senden alles der Reihe nach, sobald es geht. Bitte prüfen Sie, ob das System läuft und fertig eingerichtet ist."
 "Our access has ended, or the calendar has been deleted. Please open the calendar page of your planner’s portal and connect it again.": "Wir haben keinen Zugriff mehr, oder der Kalender wurde gelöscht. Bitte öffnen Sie die Seite „Kalender“ im Portal Ihres Hochzeitsplaners und verbinden Sie ihn erneut."

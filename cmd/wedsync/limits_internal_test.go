@@ -18,6 +18,7 @@ var internalLimits = strings.Fields(`
 	expression.maxReason gcal.maxAgenda gcal.maxLine ingest.Limits.Bytes ingest.maxRounds input.maxDepth
 	input.maxRepeated layout.MaxShards bus.MaxTold jsclient.maxLag live.maxCount live.maxLatency operate.maxCounts
 	operate.maxRatio node.maxSpanValue rendering.maxMessageLines rendering.maxMessageSchedule rendering.maxMessageValue
+	rendering.maxCustomDepth rendering.maxCustomTitle rendering.maxDigestParts rendering.maxLabel
 	rendering.maxSheetLine sysevents.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxOutlineBytes outbox.maxPause
 	peers.maxQueued quota.maxBatch peers.MaxBody logops.MaxPause tree.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues registry.maxRetired
 	compose.maxEvents rendering.maxJoinedNotes routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause

@@ -157,8 +157,8 @@ func (s *recipeSystems) discord(r apiRequest) (int, any) {
 	if mentions, ok := at(r.body, "allowed_mentions", "parse").([]any); !ok || len(mentions) > 0 {
 		return http.StatusBadRequest, "it could mention everyone"
 	}
-	markup := regexp.MustCompile("\\\\(.)|[*_~`|<>\\[\\]]")
-	return s.show("discord", markup.ReplaceAllString(textAt(r.body, "embeds", 0, "description"), "$1"), 4096)
+	markup := regexp.MustCompile("(https://\\S+)|\\\\(.)|[*_~`|<>\\[\\]]") // a link has neither markup nor escapes
+	return s.show("discord", markup.ReplaceAllString(textAt(r.body, "embeds", 0, "description"), "$1$2"), 4096)
 }
 
 // upsert sets some fields of a record, and creates it if necessary.

@@ -3263,6 +3263,9 @@ type EventType struct {
 	// Example A payload that matches the schema.
 	Example any `json:"example,omitzero"`
 
+	// Message What people read by email, in Slack and other chats, by SMS and on WhatsApp. It is checked against the example.
+	Message *MessageTemplate `json:"message,omitzero"`
+
 	// Name Such as invoice.paid. In a request, it must match the name in the path.
 	Name string `json:"name,omitzero"`
 
@@ -6743,4 +6746,26 @@ func (o Operations) GetTwins(ctx context.Context, id string, params *GetTwinsPar
 	r := request{method: "GET", route: "/api/weddings/{id}/twins", params: params, ids: []any{id}}
 	err = o.perform(ctx, r, &result)
 	return result, err
+}
+
+// MessageTemplate defines model for MessageTemplate.
+type MessageTemplate struct {
+	// Languages The expressions that differ in a language: en, fr, de, es or it.
+	Languages map[string]MessageTranslation `json:"languages,omitzero"`
+
+	// Link An expression for an http or https URL. An empty string means no link.
+	Link string `json:"link,omitzero"`
+
+	// Subject An expression for the subject or heading. Default: the type's title and the couple.
+	Subject string `json:"subject,omitzero"`
+
+	// Text An expression for the plain text. Default: every value of the payload.
+	Text string `json:"text,omitzero"`
+}
+
+// MessageTranslation defines model for MessageTranslation.
+type MessageTranslation struct {
+	Link    string `json:"link,omitzero"`
+	Subject string `json:"subject,omitzero"`
+	Text    string `json:"text,omitzero"`
 }

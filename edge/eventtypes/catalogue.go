@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/wedsync/wedsync/actors/wording/custom"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -37,7 +38,8 @@ type Catalogue struct {
 // customType is a type that a user has stored.
 type customType struct {
 	Type
-	schema *jsonschema.Schema // nil if the type has none
+	schema  *jsonschema.Schema // nil if the type has none
+	message *custom.Template   // likewise
 }
 
 // BuiltIn returns a read-only catalog of the built-in types.
@@ -97,8 +99,12 @@ func (c *Catalogue) keep(t Type) error {
 	if err != nil {
 		return err
 	}
+	message, err := t.Message.Compile()
+	if err != nil { // a later release may have stored it
+		c.log.Warn().Err(err).Str("type", t.Name).Msg("cannot read the event type's message; its events get the default wording")
+	}
 	t.Check = nil
-	c.own[t.Name] = customType{t, schema}
+	c.own[t.Name] = customType{t, schema, message}
 	return nil
 }
 
@@ -125,6 +131,14 @@ func (c *Catalogue) Get(name string) (Type, error) {
 		return t, nil
 	}
 	return Type{}, fmt.Errorf("%w: %.80q", ErrUnknown, name)
+}
+
+// Wording implements [custom.Types].
+func (c *Catalogue) Wording(name string) custom.Type {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	t := c.own[name]
+	return custom.Type{Title: t.Title, StatesFacts: t.StatesFacts, Message: t.message}
 }
 
 // Put stores a custom type, replacing any type with the same name. It fails with an [*event.FieldError] if

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/message"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 // maxBytes is the size limit of a schema or an example.
@@ -19,14 +20,15 @@ const maxBytes = 64 << 10
 
 // Type describes an event type.
 type Type struct {
-	Name        string          `json:"name,omitempty" doc:"Such as invoice.paid. In a request, it must match the name in the path."`
-	Title       string          `json:"title,omitempty" maxLength:"200" doc:"A display name."`
-	Description string          `json:"description,omitempty" maxLength:"4000" doc:"Describes when the event is published."`
-	Schema      json.RawMessage `json:"schema,omitempty" doc:"The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. Events from clients and the API are rejected unless they match it. Vendor webhooks are not validated."`
-	Example     json.RawMessage `json:"example,omitempty" doc:"A payload that matches the schema."`
-	Check       *bool           `json:"check,omitempty" deprecated:"true" doc:"Has no effect, and must not be false. Omitted in responses."`
-	StatesFacts bool            `json:"statesFacts,omitempty" doc:"Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do."`
-	BuiltIn     bool            `json:"builtIn,omitempty" doc:"True if the type is built in and has not been overridden. Ignored in requests."`
+	Name        string                  `json:"name,omitempty" doc:"Such as invoice.paid. In a request, it must match the name in the path."`
+	Title       string                  `json:"title,omitempty" maxLength:"200" doc:"A display name, and the default heading of messages to people."`
+	Description string                  `json:"description,omitempty" maxLength:"4000" doc:"Describes when the event is published."`
+	Schema      json.RawMessage         `json:"schema,omitempty" doc:"The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. Events from clients and the API are rejected unless they match it. Vendor webhooks are not validated."`
+	Example     json.RawMessage         `json:"example,omitempty" doc:"A payload that matches the schema."`
+	Message     *custom.MessageTemplate `json:"message,omitempty" doc:"What people read by email, in Slack and other chats, by SMS and on WhatsApp. It is checked against the example."`
+	Check       *bool                   `json:"check,omitempty" deprecated:"true" doc:"Has no effect, and must not be false. Omitted in responses."`
+	StatesFacts bool                    `json:"statesFacts,omitempty" doc:"Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do."`
+	BuiltIn     bool                    `json:"builtIn,omitempty" doc:"True if the type is built in and has not been overridden. Ignored in requests."`
 }
 
 // Validate returns an [*event.FieldError] if the type is invalid.
@@ -42,7 +44,25 @@ func (t *Type) Validate() error {
 			}
 		}
 	}
-	_, err := t.compile()
+	if _, err := t.compile(); err != nil {
+		return err
+	}
+	return t.checkMessage()
+}
+
+// checkMessage compiles the message, and evaluates it for the example if there is one.
+func (t *Type) checkMessage() error {
+	if t.Message != nil && custom.IsBuiltIn(t.Name) {
+		return &event.FieldError{Field: "message", Reason: t.Name + " is built in and has its own wording; remove the message, or declare a type with another name"}
+	}
+	template, err := t.Message.Compile()
+	if err != nil || len(t.Example) == 0 {
+		return err
+	}
+	err = template.Check(&event.Event{Type: t.Name, Channel: "supplier:dashboard:42", Source: "api", OccurredAt: exampleTime(), Payload: t.Example})
+	if failed, ok := errors.AsType[*event.FieldError](err); ok {
+		failed.Reason = "fails for the example: " + failed.Reason
+	}
 	return err
 }
 

@@ -13,14 +13,14 @@ func TestNotice(t *testing.T) {
 	t.Parallel()
 	ev := adaptertest.SampleOf(t, "email", event.TypeTimelineUpdated)
 	other := *ev
-	other.Type = "cake.layers_changed"
+	other.Type = event.TypeClientMessage
 	other.Payload = json.RawMessage(`{
 		"coupleId": "cpl_1", "bakerId": "b_1", "cakeLayers": 4, "previousCakeLayers": 3, "previousOwner": "Zoë",
 		"glutenFree": true, "empty": "", "nothing": null, "nested": {"x": 1}, "": "no name", "tastingAt": "2026-05-01T10:00:00Z",
 		"schedule": ["10:00 oven", 7, "", {"time": "2026-05-01T12:00:00+02:00", "title": "Icing\nand more"}, [], {"x": 1}]
 	}`)
 	text := adaptertest.Encoded(t, adaptertest.Connected(t, "email"), &other)["text"]
-	want := `Cake layers changed: cpl_1
+	want := `Message about a wedding: cpl_1
 Cake layers: 4 (was 3)
 Gluten free: yes
 Previous owner: Zoë

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 //go:embed email.html
@@ -75,14 +76,16 @@ type emailPage struct {
 }
 
 type emailCard struct {
-	Title              []emailLine // the parts of the title, each with the previous value that follows it
-	About, From        string
-	Cancels, List      bool
-	Todo, Button, Hint string
-	Link               any // a string, or a template.URL that is known to be safe
-	Lines              []emailLine
-	Schedule           []emailLine
-	Notes              []string
+	Title                 []emailLine // the parts of the title, each with the previous value that follows it
+	About, From           string
+	Cancels, List, Custom bool
+	Todo, Button, Hint    string
+	Link                  any      // a string, or a template.URL that is known to be safe
+	Text                  []string // the lines of a declared text
+	URL, Open             string   // a declared link, and its button
+	Lines                 []emailLine
+	Schedule              []emailLine
+	Notes                 []string
 }
 
 type emailLine struct {
@@ -107,6 +110,10 @@ func emailView(n *rendering.Message, b brand, unsubscribe string) emailPage {
 func emailCardOf(n *rendering.Message) emailCard {
 	w := n.Words
 	c := emailCard{Title: splitTitle(n), About: plain.Join(" · ", n.Couple, n.Day), From: plain.Sentence(n.From), Cancels: n.Cancels, List: n.List, Todo: n.Todo}
+	c.Custom, c.URL, c.Open = n.Custom, n.URL, w.Say("Open")
+	if n.Text != "" {
+		c.Text = strings.Split(n.Text, "\n")
+	}
 	switch number := protocol.PhoneNumber(n.Phone); {
 	case n.Link != "":
 		c.Link, c.Button, c.Todo = n.Link, n.LinkLabel(), n.Prompt()
@@ -147,3 +154,6 @@ func splitTitle(n *rendering.Message) (parts []emailLine) {
 		parts, rest = append(parts, emailLine{Value: text, Was: opens + was + ")"}), after
 	}
 }
+
+// UseEventTypes makes the messages follow the product's declarations.
+func (c *emailConn) UseEventTypes(types custom.Types) { c.builder.UseEventTypes(types) }

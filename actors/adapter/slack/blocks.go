@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 // Block Kit size limits, in characters (docs.slack.dev, reference of each block).
@@ -73,6 +74,9 @@ func (c *slackConn) message(ev *event.Event, eventType string, n *rendering.Mess
 				break
 			}
 			blocks = []slackBlock{slackSection(plain.Join("\n", part.Opening(), part.Request()))}
+			if part.Custom {
+				blocks = []slackBlock{slackSection(part.PlainWithin(slackMaxSection))}
+			}
 		}
 		m.Blocks = append(m.Blocks, blocks...)
 	}
@@ -137,11 +141,14 @@ func (c *slackConn) blocks(n *rendering.Message) []slackBlock {
 	if len(buttons) > 0 {
 		blocks = append(blocks, slackBlock{Type: "actions", Elements: buttons})
 	}
+	if n.Text != "" {
+		blocks = append(blocks, slackSection(n.Words.Shorten(n.Text, slackMaxSection)))
+	}
 	for lines := range slices.Chunk(n.Lines, slackMaxFields) {
 		fields := make([]slackText, len(lines))
 		for i, l := range lines {
 			if l.Quoted { // mrkdwn has no way to escape its formatting marks
-				fields[i] = slackText{Type: "plain_text", Text: plain.Shorten(l.Label+n.Words.Colon+l.Value, slackMaxField)}
+				fields[i] = slackText{Type: "plain_text", Text: n.Words.Shorten(l.Label+n.Words.Colon+l.Value, slackMaxField)}
 				continue
 			}
 			label := "*" + slackEscape(l.Label, 100) + "*\n"
@@ -156,8 +163,16 @@ func (c *slackConn) blocks(n *rendering.Message) []slackBlock {
 	if len(n.Schedule) > 0 {
 		section(n.Words.Label(payload.Schedule), strings.Join(n.Schedule, "\n"))
 	}
-	if n.Notes != "" {
-		section(n.Words.Say("Notes"), n.Notes)
+	switch label := n.Words.Say("Notes"); {
+	case n.Notes == "":
+	case n.Custom:
+		blocks = append(blocks, slackSection(n.Words.Shorten(label+n.Words.Colon+n.Notes, slackMaxSection)))
+	default:
+		section(label, n.Notes)
+	}
+	if n.URL != "" {
+		open := slackButton{Type: "button", ActionID: "open", URL: n.URL, Text: slackText{Type: "plain_text", Text: n.Words.Say("Open")}}
+		blocks = append(blocks, slackBlock{Type: "actions", Elements: []any{open}})
 	}
 	return blocks
 }
@@ -224,3 +239,6 @@ func (c *slackConn) EncodeDigest(events []*event.Event) (json.RawMessage, error)
 	}
 	return c.message(events[len(events)-1], rendering.TypeDigest, n)
 }
+
+// UseEventTypes makes the messages follow the product's declarations.
+func (c *slackConn) UseEventTypes(types custom.Types) { c.builder.UseEventTypes(types) }

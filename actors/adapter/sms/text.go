@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wording"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 // Values of the stop_hint setting.
@@ -73,11 +74,11 @@ func (*smsConn) Transcribe(body []byte) (subject, text string, err error) {
 	return "", b.Text, err
 }
 
-// brief returns the shortest text that has all the news, or else one that refers to the link. It leaves reserved characters free.
+// brief returns the shortest text that is complete, or else one that refers to the link. It leaves reserved characters free.
 func brief(n *rendering.Message, reserved int) (text string, unsaid protocol.Unsaid) {
 	for _, most := range []int{smsMaxText, smsFullText} {
 		text = n.Brief(most-reserved, smsLimit-reserved)
-		if unsaid = n.Unsaid(text); len(unsaid) == 0 {
+		if unsaid = n.Unsaid(text); len(unsaid) == 0 && !strings.HasSuffix(text, n.Words.Shortened()) {
 			return text, nil
 		}
 	}
@@ -106,3 +107,6 @@ var inGSM = sync.OnceValue(func() map[string]*wording.Catalog {
 	}
 	return all
 })
+
+// UseEventTypes makes the messages follow the product's declarations.
+func (c *smsConn) UseEventTypes(types custom.Types) { c.builder.UseEventTypes(types) }

@@ -22,7 +22,7 @@ func TestSettingsThatCannotWorkTogetherAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	for settings, want := range map[string]string{
-		`"body":"message.link"`:        `settings.body: message has no field "link"`,
+		`"body":"message.href"`:        `settings.body: message has no field "href"`,
 		`"body":"[wedding, recordId]"`: "settings.body: line 1, column 11",
 		`"language":"nl"`:              "settings.language",
 		`"success":"status"`:           "settings.success: line 1",

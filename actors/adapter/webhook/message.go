@@ -9,7 +9,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
-	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
@@ -17,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/record"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 // The variable with the message that a person would get, and its fields.
@@ -24,6 +24,7 @@ const (
 	messageVariable = "message"
 	fieldSubject    = "subject"
 	fieldText       = "text"
+	fieldLink       = "link"
 )
 
 // The lengths of the fields, in characters. The text fits into the common chats even if each character is escaped.
@@ -45,8 +46,8 @@ func messageSettings() []contract.Field {
 func usesMessage(f *settings.Form, source string) bool {
 	fields, whole := expression.Reads(source, messageVariable)
 	for _, field := range fields {
-		if field != fieldSubject && field != fieldText {
-			f.Problem("settings.body", fmt.Sprintf("message has no field %.64q; use %s or %s", field, fieldSubject, fieldText))
+		if field != fieldSubject && field != fieldText && field != fieldLink {
+			f.Problem("settings.body", fmt.Sprintf("message has no field %.64q; use %s, %s or %s", field, fieldSubject, fieldText, fieldLink))
 		}
 	}
 	return whole || len(fields) > 0
@@ -70,16 +71,15 @@ func (c *genericConn) messageValue(d *event.Delivery, ev event.Event, p payload.
 		if schedule := w.Values[record.FactSchedule]; newSchedule && schedule != "" { // a call sheet takes precedence
 			p[payload.Schedule] = fact.List.Encode(schedule)
 		}
-		ev.Payload = payload.MustJSON(p)
 	}
 	if ev.Current != nil {
 		ev.Current.Net = true
 	}
-	m, _, err := c.builder.Build(&ev)
+	m, err := c.builder.BuildFrom(&ev, p)
 	if err != nil {
 		return nil, err
 	}
-	return map[string]any{fieldSubject: m.Subject(maxSubject), fieldText: plain.Shorten(m.Plain(), maxMessageText)}, nil
+	return map[string]any{fieldSubject: m.Subject(maxSubject), fieldText: m.PlainWithin(maxMessageText), fieldLink: m.URL}, nil
 }
 
 // withoutFacts returns a payload without the values that the wedding knows better.
@@ -94,3 +94,6 @@ func withoutFacts(p payload.Object, w *record.Wedding) payload.Object {
 	}
 	return rest
 }
+
+// UseEventTypes makes the messages follow the product's declarations.
+func (c *genericConn) UseEventTypes(types custom.Types) { c.builder.UseEventTypes(types) }

@@ -84,14 +84,18 @@ func TestWhatsAppTemplates(t *testing.T) {
 	odd.Type = "cake-layers.changed"
 	odd.Payload = json.RawMessage(`{"coupleId":"c","notes":"Only a note"}`)
 	wire = whatsAppWire(t, standard, &odd)
-	if wire.Template.Name != "cake_layers_changed" || wire.Template.Components[0].Parameters[1].Text != "Only a note" {
+	if wire.Template.Name != "cake_layers_changed" || wire.Template.Components[0].Parameters[1].Text != "Cake layers changed. Only a note." {
 		t.Errorf("message %+v", wire.Template)
 	}
 	odd.Payload = json.RawMessage(`{"coupleId":"c"}`)
-	if wire = whatsAppWire(t, standard, &odd); wire.Template.Components[0].Parameters[1].Text != "Cake layers changed" {
+	if wire = whatsAppWire(t, standard, &odd); wire.Template.Components[0].Parameters[1].Text != "Cake layers changed." {
 		t.Errorf("message %+v", wire.Template)
 	}
 	odd.Payload = json.RawMessage(`{"notes":"x"}`)
+	if wire = whatsAppWire(t, standard, &odd); wire.Template.Components[0].Parameters[0].Text != "Cake layers changed" {
+		t.Errorf("without a couple: message %+v", wire.Template)
+	}
+	odd.Type = event.TypeGuestCountChanged
 	adaptertest.EncodeError(t, standard, &odd, "coupleName")
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/rendering"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
 // Template parameters that are available in addition to payload fields.
@@ -348,14 +349,14 @@ func parameterValue(n *rendering.Message, name string, p payload.Object) (string
 	case paramTitle:
 		return n.Headline(), nil
 	case paramLink:
-		return cmp.Or(n.Link, n.PageLink, noValue), nil
+		return cmp.Or(n.Link, n.PageLink, n.URL, noValue), nil
 	case paramToken:
 		return cmp.Or(n.Token, n.PageToken, noValue), nil
 	case paramCouple:
 		if slices.ContainsFunc(n.More, func(other *rendering.Message) bool { return other.Couple != n.Couple }) {
 			return n.Words.Say("several weddings"), nil
 		}
-		if n.Couple == "" && n.Alert { // so that the default parameters also work for alerts
+		if n.Couple == "" && (n.Alert || n.Custom) { // so that the default parameters also work without a wedding
 			return n.Title, nil
 		}
 		if n.Couple == "" {
@@ -384,3 +385,6 @@ func (c *whatsAppConn) EncodeDigest(events []*event.Event) (json.RawMessage, err
 	}
 	return c.content(rendering.TypeDigest, n, p)
 }
+
+// UseEventTypes makes the messages follow the product's declarations.
+func (c *whatsAppConn) UseEventTypes(types custom.Types) { c.builder.UseEventTypes(types) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/members"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -122,7 +123,7 @@ func (p part) current(l *keeper.MessageContent) *event.Event {
 		delete(own, fieldStatus)
 		delete(own, fieldReason)
 	}
-	ev.Payload = own.encode()
+	ev.Payload = members.Encode(own, ev.Payload)
 	return &ev
 }
 

@@ -118,11 +118,16 @@ func (n *Node) openJournal(ctx context.Context) (err error) {
 	return n.peers.UseLog(n.Journal.Bus)
 }
 
+func (n *Node) openEventTypes(ctx context.Context) (err error) {
+	n.types, err = eventtypes.Open(ctx, n.buckets.config, n.jobs, n.part("event types"))
+	return n.opened(err, func(context.Context) { n.types.Close() })
+}
+
 func (n *Node) openRegistry(ctx context.Context) (err error) {
 	n.Registry, err = registry.Open(ctx, registry.Config{
 		Store: registry.Store{Config: n.buckets.config, Secrets: n.buckets.secrets}, Sealer: n.keys.seal, Node: n.cfg.Node.Name, Nodes: n.readers(), Logger: n.part("registry"),
 		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(), Google: n.googleClient(),
-		Upgrade: n.upgradeGate(), Clock: n.cfg.Clock, Jobs: n.jobs,
+		Upgrade: n.upgradeGate(), Clock: n.cfg.Clock, Jobs: n.jobs, EventTypes: n.types.Wording,
 	})
 	if err != nil {
 		return fmt.Errorf("integrations: %w", err)
@@ -132,12 +137,8 @@ func (n *Node) openRegistry(ctx context.Context) (err error) {
 }
 
 // openIngress opens the components that accept events and vendor webhooks.
-func (n *Node) openIngress(ctx context.Context) (err error) {
+func (n *Node) openIngress(context.Context) (err error) {
 	n.proxies = networks(n.cfg.WS.TrustedProxies)
-	if n.types, err = eventtypes.Open(ctx, n.buckets.config, n.jobs, n.part("event types")); err != nil {
-		return err
-	}
-	n.onClose(func(context.Context) { n.types.Close() })
 	n.Ingest, err = ingest.New(ingest.Config{
 		Log: n.System.Weddings().ScreenedLog(), Metrics: n.Metrics, Tracer: n.tracer, PerSecond: n.cfg.HTTP.PublishRate, Check: n.types.Check,
 		Now: n.cfg.Clock.Now, Guard: n.System.Gate(n.types), Upgrade: n.Registry.Upgrade(),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/op"
@@ -45,6 +46,11 @@ func (svc *Service) putEventType(ctx context.Context, in *putEventTypeInput) (_ 
 		return nil, problem.New(problem.FieldInvalid, "the name %.80q in the body does not match %.80q in the path", in.Body.Name, in.Name)
 	}
 	in.Body.Name = in.Name
+	if in.Body.Message != nil { // an older node would send its own wording, and drop the message when the type is saved through it
+		if err := svc.cfg.Upgrade.Require(upgrade.After475938d1, "giving an event type a message"); err != nil {
+			return nil, err
+		}
+	}
 	if err := svc.cfg.EventTypes.Put(ctx, in.Body); err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/op"
@@ -18,6 +19,7 @@ type Config struct {
 	EventTypes *eventtypes.Catalogue
 	Clients    func() Clients // returns nil if the node serves none
 	Audit      *op.Audit
+	Upgrade    *upgrade.Gate // may be nil
 }
 
 // Log is implemented by *journal.Journal.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -28,7 +29,7 @@ type PreviewedEvent struct {
 	Channel    string          `json:"channel" example:"supplier:dashboard:42"`
 	Seq        uint64          `json:"seq,omitempty" doc:"The sequence number of a stored event. If it is set, channel is the only other field allowed."`
 	Type       string          `json:"type,omitempty" example:"timeline.updated"`
-	Payload    json.RawMessage `json:"payload,omitempty" doc:"An object. It is validated and sanitized as if it were published."`
+	Payload    json.RawMessage `json:"payload,omitempty" doc:"An object. It is validated and sanitized as if it were published. Default: the example of a custom type, or an empty object."`
 	ID         string          `json:"id,omitempty" maxLength:"128" doc:"Default: a new UUIDv7."`
 	OccurredAt time.Time       `json:"occurredAt,omitzero" doc:"Default: now."`
 	WeddingID  string          `json:"weddingId,omitempty" maxLength:"128" doc:"Default: the payload's weddingId or coupleId."`
@@ -45,6 +46,9 @@ func (svc *Service) previewIntegration(ctx context.Context, in *PreviewInput) (*
 		return nil, err
 	}
 	p, err := svc.cfg.Engine.Preview(ev, in.ID)
+	if p.Sends && writesMessages(e) {
+		p.Detail = cmp.Or(p.Detail, svc.messageFailure(ev, p.Payload))
+	}
 	if _, unknown := svc.cfg.Mappings.Visible(ctx, p.Mapping); unknown != nil {
 		p.Mapping = "" // the caller cannot access this mapping
 	}
@@ -52,6 +56,28 @@ func (svc *Service) previewIntegration(ctx context.Context, in *PreviewInput) (*
 		hideAccount(&p, e)
 	}
 	return &p, err
+}
+
+// writesMessages reports whether an integration reaches people, or has a body that uses their message.
+func writesMessages(e *registry.Entry) bool {
+	conn, _ := e.Connection() // a misconfigured integration sends nothing
+	if writer, ok := conn.(contract.RecordWriter); ok && writer.Format() != nil {
+		return writer.Format().Message
+	}
+	return contract.ReachOf(e.Integration.Category).Personal()
+}
+
+// messageFailure says why a part of the declared message is not used for an event, or returns "". mapped is the payload with the
+// mapping's fields, if it has any.
+func (svc *Service) messageFailure(ev *event.Event, mapped json.RawMessage) string {
+	sent := *ev
+	if mapped != nil {
+		sent.Payload = mapped
+	}
+	if err := svc.cfg.EventTypes.Wording(ev.Type).Message.Check(&sent); err != nil {
+		return "the default wording replaces " + err.Error()
+	}
+	return ""
 }
 
 // hideAccount removes the settings of a shared account from a preview. The message of an email remains, because its
@@ -66,9 +92,20 @@ func hideAccount(p *routing.Preview, e *registry.Entry) {
 	}
 }
 
+// exampleOf returns the example of a custom type, or an empty object.
+func (svc *Service) exampleOf(eventType string) json.RawMessage {
+	if t, err := svc.cfg.EventTypes.Get(eventType); err == nil && !t.BuiltIn && len(t.Example) > 0 {
+		return t.Example
+	}
+	return json.RawMessage(`{}`)
+}
+
 // previewed reads the stored event, or builds the described one.
 func (svc *Service) previewed(ctx context.Context, b *PreviewedEvent) (*event.Event, error) {
 	if b.Seq == 0 {
+		if b.Payload == nil {
+			b.Payload = svc.exampleOf(b.Type)
+		}
 		return svc.cfg.Publisher.Prepare(ingest.Draft{
 			Channel: b.Channel, Type: b.Type, Payload: b.Payload, ID: b.ID, OccurredAt: b.OccurredAt,
 			Source: cmp.Or(b.Source, "api"), WeddingID: b.WeddingID, Author: op.AuthorOf(op.CallerOf(ctx).Caller),

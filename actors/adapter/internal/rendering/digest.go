@@ -14,8 +14,11 @@ import (
 // TypeDigest is the event type used for a digest, for example in template names.
 const TypeDigest = "digest"
 
-// BuildDigest builds a message with the net result for each wedding, cancellations first, and then a line for each
-// other event. It also returns the last event's payload.
+// maxDigestParts is the number of parts up to which an event with a declared text or link is a part of its own.
+const maxDigestParts = 10
+
+// BuildDigest builds a message with the net result for each wedding, cancellations first, then the declared messages, and then a
+// line for each other event. It also returns the last event's payload.
 func (t *Builder) BuildDigest(events []*event.Event) (*Message, payload.Object, error) {
 	if groups := Batch(events); groups != nil {
 		return t.buildBatch(groups)
@@ -40,7 +43,7 @@ func (t *Builder) BuildDigest(events []*event.Event) (*Message, payload.Object, 
 			parts = append(parts, each[i])
 		case nettable && (each[i].Leads || isUpdate(ev.Type) && !each[i].rewritten):
 			changed[ev.Current.ID] = append(changed[ev.Current.ID], ev)
-		case each[i].Cancels, len(each[i].points) > 0:
+		case each[i].Cancels, len(each[i].points) > 0, (each[i].worded || each[i].URL != "") && len(parts) < maxDigestParts:
 			parts = append(parts, each[i])
 		default:
 			others = append(others, each[i])
@@ -69,12 +72,14 @@ func (t *Builder) BuildDigest(events []*event.Event) (*Message, payload.Object, 
 	return parts[0], last, nil
 }
 
-// urgency orders the parts of a digest: cancellations, changes, and then the weddings that are as they were.
+// urgency orders the parts of a digest: cancellations, changes, custom events, and then the weddings that are as they were.
 func (n *Message) urgency() int {
 	switch {
 	case n.Cancels:
 		return 0
 	case n.Unchanged:
+		return 3
+	case n.Custom && !n.Leads:
 		return 2
 	}
 	return 1
@@ -132,16 +137,19 @@ func netEvent(events []*event.Event) *event.Event {
 // list builds one message with a line for each of the given ones.
 func (t *Builder) list(messages []*Message) *Message {
 	all := &Message{Words: t.words, Title: t.words.Say("%d updates", len(messages)), Digest: true, List: true}
-	for i, n := range messages {
-		switch {
-		case i == 0:
-			all.Couple = n.Couple
-		case all.Couple != n.Couple:
+	several := slices.ContainsFunc(messages, func(n *Message) bool { return n.Couple != messages[0].Couple })
+	for _, n := range messages {
+		all.Couple = n.Couple
+		if several {
 			all.Couple = t.words.Say("several weddings")
 		}
 		all.Alert = all.Alert || n.Alert
 		if len(n.Schedule) > 0 {
 			all.Schedule, all.Marks = n.Schedule, n.Marks
+		}
+		if n.Custom {
+			all.Lines = append(all.Lines, n.customLine(several))
+			continue
 		}
 		prose := len(n.Lines) == 0 || slices.ContainsFunc(n.Lines, func(l Line) bool { return l.prose })
 		all.Lines = append(all.Lines, Line{Label: n.Title, Value: n.Summary(maxMessageValue, false), prose: prose})

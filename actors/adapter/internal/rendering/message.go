@@ -15,10 +15,10 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wording"
+	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
-// Message is the human-readable form of an event, shared by Slack, WhatsApp, SMS and email. It does not depend
-// on the order of the payload's keys.
+// Message is the human-readable form of an event, shared by Slack, WhatsApp, SMS, email and chats.
 type Message struct {
 	Words    *Words
 	Type     string // the event type that fits what the message says
@@ -32,6 +32,11 @@ type Message struct {
 	Alert    bool // an alert: the title is the whole message, and there is no couple
 	List     bool // each line is a message of its own
 	Test     bool
+
+	Custom     bool   // the event has one of the product's own types, so no markup in its text and notes may take effect
+	Text, URL  string // from the type's declared message
+	ownSubject bool   // the title is a declared subject, which needs no couple
+	worded     bool   // a declared text replaces the payload's values
 
 	Leads       bool   // the title states the news
 	CoupleFirst bool   // the couple and the day precede the title, as in every message to a participant
@@ -74,16 +79,18 @@ type Message struct {
 type Line struct {
 	Label, Value string
 	Before       string // the previous value, if any
-	Quoted       bool   // a participant wrote the value, so no markup in it may take effect
+	Quoted       bool   // a participant or the product wrote the value, so no markup in it may take effect
 	field        string // the payload field, if the value is a fact of the wedding
 	told         bool   // the heading says as much, so a short message leaves the line out
 	prose        bool   // the value is free text, so a short message may cut it
+	custom       bool   // a short message must say so if it cuts or omits the value
 }
 
 // Size limits of a message. Each vendor's limits apply in addition.
 const (
 	maxMessageLines    = 40
 	maxMessageSchedule = 100
+	maxLabel           = 200      // characters
 	maxMessageValue    = 2000     // characters
 	maxJoinedNotes     = 64 << 10 // characters; a net change has the notes of all its events
 )
@@ -96,12 +103,15 @@ func leadingFields() []string {
 	}
 }
 
-// Builder builds messages in one language. It is immutable.
-type Builder struct{ words *Words }
+// Builder builds messages in one language. It is safe for concurrent use.
+type Builder struct {
+	words *Words
+	types custom.Types // may be nil
+}
 
 // NewBuilder returns a builder that shows times given in UTC in zone, which may be nil.
 func NewBuilder(c *wording.Catalog, zone *time.Location) *Builder {
-	return &Builder{&Words{Catalog: c, Colon: c.Say(": "), zone: zone}}
+	return &Builder{words: &Words{Catalog: c, Colon: c.Say(": "), zone: zone}}
 }
 
 // Build returns the message for an event, and the decoded payload.
@@ -110,10 +120,17 @@ func (t *Builder) Build(ev *event.Event) (*Message, payload.Object, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	n, err := t.BuildFrom(ev, p)
+	return n, p, err
+}
+
+// BuildFrom is like Build, for a payload that is decoded already and may lack the wedding's facts. It changes p.
+func (t *Builder) BuildFrom(ev *event.Event, p payload.Object) (n *Message, err error) {
 	if ev.Test && ev.Current == nil && isUpdate(ev.Type) {
 		ev = withSampleWedding(ev, p)
 	}
-	n := &Message{Words: t.words, Type: ev.Type, Title: t.words.title(ev.Type), Wedding: WeddingOf(ev, p)}
+	n = &Message{Words: t.words, Type: ev.Type, Title: t.words.title(ev.Type), Wedding: WeddingOf(ev, p)}
+	n.Custom = ev.Type != TypeDigest && !custom.IsBuiltIn(ev.Type)
 	n.markEarlierNotes(ev.EarlierNotes, p)
 	switch status := p.Scalar(payload.Status); {
 	case status != "" && event.IsAlert(ev.Type):
@@ -140,7 +157,7 @@ func (t *Builder) Build(ev *event.Event) (*Message, payload.Object, error) {
 		n.Test, n.Title, n.Todo = true, TestMark+n.Title, t.words.Say("This is only a test. There is nothing to do.")
 		n.Token, n.Link, n.PageToken, n.PageLink, n.Phone, n.Page = "", "", "", "", "", ""
 	}
-	return n, p, err
+	return n, err
 }
 
 // TestMark begins a test message.
@@ -195,6 +212,10 @@ func (t *Builder) describeWedding(n *Message, ev *event.Event, p payload.Object)
 
 // describe adds the payload's fields to the message.
 func (t *Builder) describe(n *Message, ev *event.Event, p payload.Object) {
+	if n.Custom {
+		t.describeCustom(n, ev, p)
+		return
+	}
 	about := []string{payload.CoupleName, payload.CoupleID}
 	if ev.Type == event.OutageStarted || ev.Type == event.OutageEnded {
 		about = []string{payload.System}
@@ -215,6 +236,9 @@ func (t *Builder) describe(n *Message, ev *event.Event, p payload.Object) {
 			n.add(p, name)
 		}
 	}
+	if extra := len(n.Lines) - maxMessageLines; extra > 0 {
+		n.Lines = append(n.Lines[:maxMessageLines], n.Words.omitted(extra))
+	}
 }
 
 func notesOf(p payload.Object) string {
@@ -224,7 +248,7 @@ func notesOf(p payload.Object) string {
 // add appends a line for a scalar field, including its previous value if the payload has one.
 func (n *Message) add(p payload.Object, name string) {
 	value := p.Scalar(name)
-	if value == "" || len(n.Lines) >= maxMessageLines {
+	if value == "" {
 		return
 	}
 	n.Lines = append(n.Lines, Line{
@@ -278,23 +302,29 @@ func (w *Words) schedules(raw json.RawMessage) []string {
 	return all
 }
 
-// humanize converts a field or type name to words: "guestCount" and "guest_count" become "Guest count".
+// humanize converts a field or type name to words: "guestCount" and "guest_count" become "Guest count". Abbreviations keep their
+// case, and a name with spaces, such as a form's question, is words already.
 func humanize(name string) string {
+	name = plain.Shorten(plain.OneLine(name), maxLabel)
+	if strings.Contains(name, " ") {
+		return name
+	}
 	var b strings.Builder
-	for i, r := range plain.Shorten(plain.OneLine(name), 64) {
+	runes := []rune(name)
+	for i, r := range runes {
+		startsWord := i+1 < len(runes) && unicode.IsLower(runes[i+1])
 		switch {
 		case r == '_' || r == '.' || r == '-':
+			r = ' '
+		case i > 0 && unicode.IsUpper(r) && startsWord:
 			b.WriteByte(' ')
-		case unicode.IsUpper(r) && i > 0:
+			r = unicode.ToLower(r)
+		case i > 0 && unicode.IsUpper(r) && unicode.IsLower(runes[i-1]):
 			b.WriteByte(' ')
-			b.WriteRune(unicode.ToLower(r))
-		case i == 0:
-			b.WriteRune(unicode.ToUpper(r))
-		default:
-			b.WriteRune(r)
 		}
+		b.WriteRune(r)
 	}
-	return b.String()
+	return capitalize(plain.OneLine(b.String()))
 }
 
 // oneLineKeep is like plain.OneLine, but it keeps runs of spaces.

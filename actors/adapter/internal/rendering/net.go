@@ -81,8 +81,11 @@ func (n *Message) markEarlierNotes(earlier []string, p payload.Object) {
 // keepNotes adds the notes in full, even for a supplier who has been removed. If the news has replaced the title of an event
 // that is about something else, that title precedes them.
 func (n *Message) keepNotes(eventType string, p payload.Object) {
+	if n.Custom && (n.worded || n.Notes != "") {
+		return
+	}
 	n.Notes = plain.Shorten(strings.TrimSpace(p.Scalar(payload.Notes)), maxJoinedNotes)
-	if n.Leads && !isUpdate(eventType) {
+	if n.Leads && !isUpdate(eventType) && !n.Custom {
 		n.Notes = plain.Join(n.Words.Colon, n.Words.title(eventType), n.Notes)
 	}
 }

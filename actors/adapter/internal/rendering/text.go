@@ -21,6 +21,8 @@ func (n *Message) Heading() string {
 		return sentences(n.About(), n.Title)
 	case n.Leads:
 		return sentences(n.Title, n.About())
+	case n.ownSubject:
+		return n.Title
 	}
 	return plain.Join(n.Words.Colon, n.Title, n.Couple)
 }
@@ -65,7 +67,7 @@ func (n *Message) Parts() []*Message { return append([]*Message{n}, n.More...) }
 
 // fact formats a line as "label: value".
 func (n *Message) fact(l Line) string {
-	return l.Label + n.Words.Colon + n.Words.Instead(l.Value, l.Before)
+	return plain.Join(n.Words.Colon, l.Label, n.Words.Instead(l.Value, l.Before))
 }
 
 // Request returns what the recipient should do.
@@ -125,7 +127,16 @@ func (n *Message) Plain() string {
 	return strings.Join(texts, "\n\n----\n\n")
 }
 
-// details renders the facts, the schedule and the notes.
+// PlainWithin is like Plain, within most characters. The link of a custom event is never cut, and stays last.
+func (n *Message) PlainWithin(most int) string {
+	text := n.Plain()
+	if !n.Custom || utf8.RuneCountInString(text) <= most {
+		return plain.Shorten(text, most)
+	}
+	return plain.Join("\n", n.Words.Shorten(strings.TrimSuffix(text, n.URL), most-len(n.URL)-1), n.URL)
+}
+
+// details renders the text, the facts, the schedule, the notes and the declared link.
 func (n *Message) details() string {
 	var schedule, notes string
 	if len(n.Schedule) > 0 {
@@ -134,7 +145,7 @@ func (n *Message) details() string {
 	if n.Notes != "" {
 		notes = n.Words.Say("Notes") + n.Words.Colon + n.Notes
 	}
-	return plain.Join("\n\n", n.facts("\n"), schedule, notes)
+	return plain.Join("\n\n", n.Text, n.facts("\n"), schedule, notes, n.URL)
 }
 
 func (n *Message) facts(separator string) string {
@@ -157,9 +168,10 @@ func (n *Message) Description() string {
 
 // piece is a part of a short message.
 type piece struct {
-	text  string
-	rank  int
-	prose bool // it may be cut
+	text   string
+	rank   int
+	prose  bool // it may be cut
+	custom bool // the message must say so if it is cut or left out
 }
 
 // proseLength is the length above which a value counts as free text, and below which free text is not cut.
@@ -191,6 +203,9 @@ func (n *Message) pieces() (all []piece) {
 		if i == 0 || !p.Leads || p.Net {
 			all = append(all, p.factPieces()...)
 		}
+		if p.URL != "" {
+			all = append(all, piece{text: p.URL, rank: link, custom: true})
+		}
 		if p.Abridged && p.Link != "" {
 			all = append(all, piece{text: p.Words.Say("More details at the link."), rank: link})
 		}
@@ -205,32 +220,52 @@ func (n *Message) pieces() (all []piece) {
 
 func (n *Message) factPieces() (all []piece) {
 	all = n.pointPieces()
+	if n.Text != "" {
+		all = append(all, piece{text: n.Text, rank: rankFact, prose: true, custom: true})
+	}
 	for _, l := range n.Lines {
 		switch {
 		case l.told:
 		case n.Net && l.field != "":
 			all = append(all, piece{text: n.fact(l), rank: rankKnown})
 		default:
-			all = append(all, piece{text: n.fact(l), rank: rankFact, prose: l.prose})
+			all = append(all, piece{text: n.fact(l), rank: rankFact, prose: l.prose, custom: l.custom})
 		}
 	}
 	switch {
 	case n.Notes == "":
-	case n.Net: // an SMS spells an ellipsis as three dots, which must count toward its limit
-		all = append(all, piece{text: strings.ReplaceAll(plain.OneLine(n.Notes), "…", "..."), rank: rankNote})
+	case n.Net:
+		all = append(all, piece{text: plain.OneLine(n.Notes), rank: rankNote, custom: n.Custom})
 	default:
-		all = append(all, piece{text: plain.OneLine(n.Notes), rank: rankExtra, prose: true})
+		all = append(all, piece{text: plain.OneLine(n.Notes), rank: rankExtra, prose: true, custom: n.Custom})
 	}
 	if n.From != "" {
 		all = append(all, piece{text: plain.Sentence(n.From), rank: rankExtra})
 	}
+	for i, p := range all {
+		if p.custom || p.rank == rankNote { // an SMS spells an ellipsis as three dots, which must count toward its limit
+			all[i].text = strings.ReplaceAll(p.text, "…", "...")
+		}
+	}
 	return all
 }
 
-// fit joins as many pieces as fit in most characters. Essential pieces may take up to limit characters. Free text
-// competes with its beginning only, and then gets the room that is left. If there are more updates than fit, the text
-// ends with their number.
+// fit is like choose, and says so if the text lacks some of a custom event.
 func (n *Message) fit(all []piece, separator string, most, limit int) string {
+	text, complete := n.choose(all, separator, most, limit)
+	if complete {
+		return text
+	}
+	mark := separator + n.Words.Shortened()
+	size := utf8.RuneCountInString(mark)
+	text, _ = n.choose(all, separator, most-size, limit-size)
+	return text + mark
+}
+
+// choose joins as many pieces as fit in most characters. Essential pieces may take up to limit characters. Free text
+// competes with its beginning only, and then gets the room that is left. If there are more updates than fit, the text
+// ends with their number. complete reports whether it has all custom pieces in full.
+func (n *Message) choose(all []piece, separator string, most, limit int) (text string, complete bool) {
 	const reserved = 16 // for the number of updates that are left out
 	if len(n.More) > 0 || n.Digest {
 		most, limit = most-reserved, limit-reserved
@@ -269,17 +304,21 @@ func (n *Message) fit(all []piece, separator string, most, limit int) string {
 			}
 		}
 	}
+	complete = true
 	for _, i := range order {
 		if has := utf8.RuneCountInString(chosen[i]); all[i].prose && has > 0 && size < most {
 			chosen[i] = abridge(all[i].text, has+most-size)
 			size += utf8.RuneCountInString(chosen[i]) - has
 		}
+		if all[i].custom && chosen[i] != all[i].text {
+			complete = false
+		}
 	}
-	text := plain.Join(separator, chosen...)
+	text = plain.Join(separator, chosen...)
 	if left > 0 {
-		return plain.Join(separator, text, "+"+n.Words.Count(left))
+		text = plain.Join(separator, text, "+"+n.Words.Count(left))
 	}
-	return text
+	return text, complete
 }
 
 // abridge is like plain.Shorten, but ends with three dots, which are in GSM-7.
@@ -301,7 +340,7 @@ func (n *Message) Brief(most, limit int) string {
 			most = min(most+utf8.RuneCountInString(part.Notes), limit)
 		}
 	}
-	if !n.Leads && len(n.More) == 0 && n.Link == "" {
+	if !n.Leads && len(n.More) == 0 && n.Link+n.URL == "" {
 		limit = most
 	}
 	return n.fit(n.pieces(), "\n", most, limit)
@@ -325,7 +364,7 @@ func (n *Message) Summary(most int, withLink bool) string {
 			return couple + part.Summary(share-utf8.RuneCountInString(couple), true)
 		})
 	}
-	if !n.Leads && len(n.More) == 0 && !n.Digest {
+	if !n.Leads && len(n.More) == 0 && !n.Digest && !n.Custom {
 		facts := n.facts("; ")
 		if n.Net {
 			facts = plain.Join("; ", plain.OneLine(n.Notes), facts)
@@ -355,11 +394,14 @@ func (n *Message) Summary(most int, withLink bool) string {
 	}
 	all := own.pieces()
 	for i, p := range all {
+		if p.custom {
+			all[i].text = plain.OneLine(p.text)
+		}
 		if !strings.Contains(p.text, "://") {
-			all[i].text = plain.Sentence(p.text)
+			all[i].text = plain.Sentence(all[i].text)
 		}
 	}
-	if room := most - utf8.RuneCountInString(own.Request()) - 1; own.Link+own.Page != "" && len(n.More) == 0 && room > 1 {
+	if room := most - utf8.RuneCountInString(own.Request()) - len(own.URL) - 1; own.Link+own.Page+own.URL != "" && len(n.More) == 0 && room > 1 {
 		all[0].text = plain.Shorten(all[0].text, room)
 	}
 	return own.fit(all, " ", most, most)

@@ -3,6 +3,7 @@ package rendering
 import (
 	"cmp"
 	"time"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
@@ -81,13 +82,38 @@ func (w *Words) Count(n int) string {
 	return w.Say("%d more", n)
 }
 
+// Shorten truncates a text to at most the given number of characters. A truncated text ends by saying so.
+func (w *Words) Shorten(text string, most int) string {
+	if utf8.RuneCountInString(text) <= most {
+		return text
+	}
+	mark := " " + w.Shortened()
+	return plain.Shorten(text, max(most-utf8.RuneCountInString(mark), 1)) + mark
+}
+
+// Shortened returns the mark that ends an incomplete text.
+func (w *Words) Shortened() string { return w.Say("(shortened)") }
+
+// omitted returns the line that replaces the last n lines of a message.
+func (w *Words) omitted(n int) Line {
+	return Line{Label: w.Say("Not shown"), Value: w.Count(n), custom: true}
+}
+
 // title returns the heading for an event type.
 func (w *Words) title(eventType string) string {
-	return cmp.Or(w.Title(eventType), humanize(eventType))
+	if title := w.Title(eventType); title != "" {
+		return title
+	}
+	return humanize(eventType)
 }
 
 // Label returns the label for a payload field.
-func (w *Words) Label(field string) string { return cmp.Or(w.Catalog.Label(field), humanize(field)) }
+func (w *Words) Label(field string) string {
+	if label := w.Catalog.Label(field); label != "" {
+		return label
+	}
+	return humanize(field)
+}
 
 // LanguageField returns the language setting of vendors that send messages to people.
 func LanguageField() contract.Field {

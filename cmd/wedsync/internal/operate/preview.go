@@ -2,7 +2,6 @@ package operate
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,7 +18,7 @@ type integrationsPreviewCmd struct {
 	integrationArg
 	Channel string `arg:"" help:"Channel, such as supplier:dashboard:42."`
 	Type    string `arg:"" optional:"" help:"Event type, such as timeline.updated."`
-	Payload string `arg:"" optional:"" help:"A JSON object; @FILE reads it from a file, - from standard input. Default: {}."`
+	Payload string `arg:"" optional:"" help:"A JSON object; @FILE reads it from a file, - from standard input. Default: the example of a custom type, or {}."`
 	Seq     uint64 `help:"Preview the stored event with this sequence number, instead of a type and payload." placeholder:"SEQ"`
 	Source  string `help:"Source of the event. Default: api." placeholder:"SOURCE"`
 }
@@ -36,13 +35,13 @@ func (c integrationsPreviewCmd) Run(ctx context.Context, node *cli.Client, w cli
 	if (c.Type == "") == (c.Seq == 0) || c.Seq > 0 && c.Payload != "" {
 		return cli.Usage(errors.New("pass either an event type with an optional payload, or --seq"))
 	}
-	ev := api.PreviewedEvent{Channel: c.Channel, Seq: c.Seq, Source: c.Source}
-	if c.Seq == 0 {
-		payload, err := readPayload(cmp.Or(c.Payload, "{}"), w.Stdin)
+	ev := api.PreviewedEvent{Channel: c.Channel, Seq: c.Seq, Type: c.Type, Source: c.Source}
+	if c.Payload != "" {
+		payload, err := readPayload(c.Payload, w.Stdin)
 		if err != nil {
 			return err
 		}
-		ev.Type, ev.Payload = c.Type, payload
+		ev.Payload = payload
 	}
 	return cli.Render(p, node.Response(node.Raw.PreviewIntegration(ctx, c.ID, ev, nil)), func(preview routing.Preview) error {
 		preview.Mapping = mappingNames(ctx, node)(preview.Mapping)

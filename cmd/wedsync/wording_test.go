@@ -1,0 +1,46 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+// The page's message is applied, previewed and exported, and reaches each chat of a participant.
+func TestADeclaredMessageReachesTheChats(t *testing.T) {
+	t.Parallel()
+	p, systems := newProduct(t), startRecipeSystems(t)
+	page := readDocument(t, "integrate/wording.md")
+	wantChats := func(payload string, parts ...string) {
+		t.Helper()
+		for _, chat := range recipeChats {
+			systems.takeShown(chat)
+		}
+		p.node.Do(func() { p.do("publish", "supplier:dashboard:42", "menu.chosen", payload) })
+		p.node.Flush()
+		for _, chat := range recipeChats {
+			p.wantOne(chat, systems.takeShown(chat), parts...)
+		}
+	}
+	for _, text := range readDocument(t, "vendors/recipes.md").blocks["yaml"][1 : 1+len(recipeChats)] {
+		text, _, _ = strings.Cut(text, "    limits:")
+		p.do("apply", "-y", "-f", p.manifest(strings.NewReplacer("url: https://", "url: "+systems.url+"/", ": ...}", ": "+recipeSecret+"}").Replace(text)))
+	}
+	p.book()
+
+	const form = `{"coupleId":"c1","formId":"f7","menu":{"starter":"Soup","main":"Risotto"},"allergies":["nuts","gluten"]}`
+	wantChats(form, strings.TrimSpace(page.blocks["text"][0]))
+	wantChats(`{"coupleId":"c1","venue":"Church","guestCount":2}`, "Church\nGuests: 2")
+
+	p.do("apply", "-y", "-f", p.manifest(page.blocks["yaml"][0]))
+	p.wantPrinted("integrations preview telegram supplier:dashboard:42 menu.chosen", "c1 have chosen their menu", "Allergies: nuts, gluten", "!default wording")
+	p.wantPrinted(`integrations preview telegram supplier:dashboard:42 menu.chosen {"formId":"f7"}`, "the default wording replaces message.text")
+	exported := p.run("export").out
+	p.wantPrinted("apply --dry-run -f "+p.manifest(exported[strings.Index(exported, "eventTypes:"):]), "1 unchanged")
+	p.wantOne("export", []string{exported}, "haben ihr Menü gewählt")
+	p.wantPrinted("apply -y -f "+p.manifest(strings.Replace(page.blocks["yaml"][0], "payload.formId", "payload.form", 1)), "line 9", "payload.form", "the example")
+
+	const link = "https://app.example.com/forms/f_7-a"
+	wantChats(`{"coupleId":"c1","formId":"f_7-a","menu":{"main":"*Fish* & _rice_"}}`, "Nora & Sam have chosen their menu", "*Fish* & _rice_\nAllergies: none", link)
+	wantChats(`{"coupleId":"c1","formId":"f_7-a","menu":{"main":"`+strings.Repeat("fish ", 600)+`"}}`, "(shortened)\n"+link)
+	wantChats(`{"coupleId":"c1","dish":"Soup"}`, "have chosen their menu", "Dish: Soup", "!https")
+}
