@@ -37,6 +37,7 @@ type backfillSum struct {
 	Run        string                 `json:"run"`
 	Since      time.Time              `json:"since"`
 	Until      time.Time              `json:"until"`
+	Start      time.Time              `json:"start"`
 	DryRun     bool                   `json:"dryRun"`
 	Sent       int                    `json:"sent"` // deliveries
 	Superseded int                    `json:"superseded"`
