@@ -3,7 +3,7 @@ package custom
 
 import "github.com/wedsync/wedsync/actors/event"
 
-// Type is the part of a declared event type that messages to people use. The zero Type is that of an undeclared one.
+// Type is the part of a declared event type that messages to people use. An undeclared type has the zero Type.
 type Type struct {
 	Title       string
 	StatesFacts bool
