@@ -72,3 +72,8 @@ func isCouple(owner map[string]string) bool {
 	}
 	return true
 }
+
+// SeesInternalTypes reports whether an owner is the product or an agency, rather than a supplier or a couple.
+func SeesInternalTypes(owner map[string]string) bool {
+	return len(owner) == 0 || len(owner) == 1 && owner[AgencyVar] != ""
+}

@@ -31,6 +31,7 @@ func steps() []step {
 	return []step{
 		{"weddings-separated", (*Migration).separateWeddings},
 		{"contacts-adopted", (*Migration).adoptContacts}, // releases 1.3 to 1.7 store this key too
+		{"choices-completed", (*Migration).completeChoices},
 		{"calendars-imported", (*Migration).importCalendars},
 		{"weddings-rewritten-1.8", (*Migration).rewriteWeddings},
 	}
@@ -50,6 +51,8 @@ const (
 type Migration struct {
 	Weddings *keeper.Service
 	Contacts *contacts.Service
+	// OfferedTypes returns the declared event types that the portal offers.
+	OfferedTypes func() []string
 	// ImportCalendars adds the entries of old calendars to the weddings, and reports whether any have yet to expire.
 	ImportCalendars func(context.Context) (remain bool, err error)
 }

@@ -18,6 +18,11 @@ func (m *Migration) adoptContacts(ctx context.Context) error {
 	return err
 }
 
+// completeChoices lets the contacts who have chosen their event types in a release up to 1.7 get those that are declared later.
+func (m *Migration) completeChoices(ctx context.Context) error {
+	return m.Contacts.NoteOffered(ctx, m.OfferedTypes())
+}
+
 // importCalendars adds to the weddings the facts that releases up to 1.1 have stored in calendars. It waits until the weddings have the
 // retained events, because a stranger's entry must not be the first trace of a wedding that has events.
 func (m *Migration) importCalendars(ctx context.Context) error {

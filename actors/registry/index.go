@@ -311,6 +311,7 @@ func (x *index) resolve(channel, eventType string, about subject, trial *Trial) 
 	if event.IsPlannerChannel(channel) { // even the record of a skipped delivery would tell an owner too much
 		found = slices.DeleteFunc(found, func(m Match) bool { return !event.MayPlan(m.Entry.Integration.Owner, channel) })
 	}
+	found = x.withoutHidden(found, eventType)
 	slices.SortStableFunc(found, func(a, b Match) int {
 		return cmp.Or(strings.Compare(a.Entry.Integration.ID, b.Entry.Integration.ID),
 			strings.Compare(a.Recipient, b.Recipient), cmp.Compare(a.rank, b.rank), strings.Compare(a.Mapping, b.Mapping))

@@ -29,7 +29,8 @@ func loadRunOf(channel string) string {
 // match returns the routes for a channel and an event type, in buf if it has room.
 func (x *index) match(segments []string, eventType string, buf []*route) []*route {
 	run := loadRunIn(segments)
-	return slices.DeleteFunc(x.patterns.match(segments, eventType, buf), func(r *route) bool { return r.loadRun != run })
+	routes := x.appendUndecided(x.patterns.match(segments, eventType, buf), segments, eventType)
+	return slices.DeleteFunc(routes, func(r *route) bool { return r.loadRun != run })
 }
 
 // withinLoadRun removes the matches that would lead into or out of a load test.

@@ -74,7 +74,7 @@ type Config struct {
 	Fixed      Settings              // each field that is set takes precedence over the stored one
 	// Google is the client of the Google calendars that have none of their own.
 	Google contract.OAuthClient
-	// EventTypes has the wording of the product's own event types. It may be nil.
+	// EventTypes has the declarations of the product's own event types. It may be nil.
 	EventTypes custom.Types
 	// Upgrade knows which releases the other nodes run. It is nil if there are none.
 	Upgrade *upgrade.Gate
@@ -338,6 +338,7 @@ func (r *Registry) Mapping(id string) (event.Mapping, bool) {
 
 func cloneMapping(m event.Mapping) event.Mapping {
 	m.Types, m.Targets, m.Fields = slices.Clone(m.Types), slices.Clone(m.Targets), maps.Clone(m.Fields)
+	m.Offered = slices.Clone(m.Offered)
 	for i := range m.Targets {
 		t := &m.Targets[i]
 		t.Types, t.Recipients, t.Critical = slices.Clone(t.Types), slices.Clone(t.Recipients), slices.Clone(t.Critical)

@@ -66,6 +66,9 @@ func (r *route) types() []string {
 	if r.implies {
 		types = slices.Concat(types, laterSystemTypes)
 	}
+	if len(r.mapping.Offered) > 0 {
+		types = append(slices.Clip(types), laterTypes)
+	}
 	if listsChanges(types) {
 		types = append(slices.Clip(types), event.TypeWeddingCancelled)
 	}

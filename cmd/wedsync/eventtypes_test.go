@@ -86,8 +86,8 @@ func TestOnlyADeclaredTypeStatesFacts(t *testing.T) {
 	o.node.Settle()
 	o.expect("", "--json weddings show c1", exitOK, `"guestCount": 120`)
 
-	o.expect("eventTypes: [{name: guest_list.closed, statesFacts: true}]", "apply --yes -f -", exitOK, "saved")
-	o.expect("", "export", exitOK, "statesFacts: true")
+	o.expect("eventTypes: [{name: guest_list.closed, statesFacts: true}, {name: risk.flagged, internal: true}]", "apply --yes -f -", exitOK, "saved")
+	o.expect("", "export", exitOK, "statesFacts: true", "internal: true")
 	o.expect("", publish, exitOK)
 	o.node.Settle()
 	o.expect("", "--json weddings show c1", exitOK, `"guestCount": 80`)

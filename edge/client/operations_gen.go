@@ -3263,6 +3263,9 @@ type EventType struct {
 	// Example A payload that matches the schema.
 	Example any `json:"example,omitzero"`
 
+	// Internal Hides the type from suppliers and couples. The portal does not offer it, and no mapping sends it to their integrations or forwards it to suppliers' dashboards.
+	Internal bool `json:"internal,omitzero"`
+
 	// Message What people read by email, in Slack and other chats, by SMS and on WhatsApp. It is checked against the example.
 	Message *MessageTemplate `json:"message,omitzero"`
 

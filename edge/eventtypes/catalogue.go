@@ -138,7 +138,17 @@ func (c *Catalogue) Wording(name string) custom.Type {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	t := c.own[name]
-	return custom.Type{Title: t.Title, StatesFacts: t.StatesFacts, Message: t.message}
+	return custom.Type{Title: t.Title, StatesFacts: t.StatesFacts, Internal: t.Internal, Message: t.message}
+}
+
+// Offered returns the sorted names of the custom types that suppliers and couples can choose in the portal.
+func (c *Catalogue) Offered() (names []string) {
+	for _, t := range c.All() {
+		if c.Wording(t.Name).Offered() {
+			names = append(names, t.Name)
+		}
+	}
+	return names
 }
 
 // Put stores a custom type, replacing any type with the same name. It fails with an [*event.FieldError] if

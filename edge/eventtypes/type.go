@@ -28,6 +28,7 @@ type Type struct {
 	Message     *custom.MessageTemplate `json:"message,omitempty" doc:"What people read by email, in Slack and other chats, by SMS and on WhatsApp. It is checked against the example."`
 	Check       *bool                   `json:"check,omitempty" deprecated:"true" doc:"Has no effect, and must not be false. Omitted in responses."`
 	StatesFacts bool                    `json:"statesFacts,omitempty" doc:"Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do."`
+	Internal    bool                    `json:"internal,omitempty" doc:"Hides the type from suppliers and couples. The portal does not offer it, and no mapping sends it to their integrations or forwards it to suppliers' dashboards."`
 	BuiltIn     bool                    `json:"builtIn,omitempty" doc:"True if the type is built in and has not been overridden. Ignored in requests."`
 }
 
@@ -35,6 +36,9 @@ type Type struct {
 func (t *Type) Validate() error {
 	if t.Check != nil && (!*t.Check || len(t.Schema) == 0) {
 		return &event.FieldError{Field: "check", Reason: "payloads are validated if and only if the type has a schema; remove check, and add or remove the schema"}
+	}
+	if t.Internal && custom.IsBuiltIn(t.Name) {
+		return &event.FieldError{Field: "internal", Reason: t.Name + " is built in and cannot be hidden; remove internal, and leave the type out of the mappings"}
 	}
 	// Only new types are checked for large numbers, so that stored types keep working.
 	for field, raw := range map[string]json.RawMessage{"schema": t.Schema, "example": t.Example} {

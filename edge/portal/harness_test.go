@@ -132,7 +132,10 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 		buckets[name], err = n.journal.KV(t.Context(), name)
 		must(t, err)
 	}
-	n.registry, err = registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: buckets["config"], Secrets: buckets["secrets"]}, Sealer: sealer, Owners: limits, Logger: zerolog.Nop()})
+	n.types, err = eventtypes.Open(t.Context(), buckets["config"], nil, zerolog.Nop())
+	must(t, err)
+	t.Cleanup(n.types.Close)
+	n.registry, err = registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: buckets["config"], Secrets: buckets["secrets"]}, Sealer: sealer, EventTypes: n.types.Wording, Owners: limits, Logger: zerolog.Nop()})
 	must(t, err)
 	t.Cleanup(n.registry.Close)
 	n.ingest, err = ingest.New(ingest.Config{Log: n.journal})
@@ -163,9 +166,6 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	n.calendars = portal.NewCalendars(portal.CalendarConfig{
 		Bucket: buckets["config"], Codes: buckets["answers"], Weddings: n.engine.Weddings(), Owners: n.registry, Logger: zerolog.Nop(), Now: today,
 	})
-	n.types, err = eventtypes.Open(t.Context(), buckets["config"], nil, zerolog.Nop())
-	must(t, err)
-	t.Cleanup(n.types.Close)
 	a := apitest.New(api.Config{
 		EventTypes: n.types, Analytics: n.analytics,
 		Keys: keys, Answers: buckets["answers"], Publisher: n.ingest, Log: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },

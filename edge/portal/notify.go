@@ -19,7 +19,7 @@ const notifyPath = "/portal/notify"
 // choices returns the event types that a guest can choose from, with custom types last.
 func (v *visit) choices() []topic {
 	all := v.topics()
-	for _, t := range v.Channels.OwnTypes() {
+	for _, t := range v.Channels.OfferedTypes() {
 		if !slices.ContainsFunc(all, func(h topic) bool { return h.kind == t.Name }) {
 			all = append(all, topic{t.Name, t.Title, t.Description})
 		}
@@ -40,9 +40,13 @@ func (v *visit) defaultPreferences() contacts.Preferences {
 }
 
 // readPreferences reads the submitted form.
-func readPreferences(r *http.Request) contacts.Preferences {
-	w := contacts.Preferences{Urgent: r.PostFormValue("urgent") != "", Zone: strings.TrimSpace(r.PostFormValue("zone"))}
-	w.Types = r.PostForm["type"] // PostFormValue has parsed the form
+func (v *visit) readPreferences() contacts.Preferences {
+	r := v.Request
+	w := contacts.Preferences{Offered: v.allKinds(), Urgent: r.PostFormValue("urgent") != "", Zone: strings.TrimSpace(r.PostFormValue("zone"))}
+	w.Types = r.PostForm["type"]                      // PostFormValue has parsed the form
+	if shown := r.PostForm["shown"]; len(shown) > 0 { // a type may have been declared since the page was loaded
+		w.Offered = slices.DeleteFunc(w.Offered, func(kind string) bool { return !slices.Contains(shown, kind) })
+	}
 	if r.PostFormValue("quiet") != "" {
 		w.Quiet = &event.QuietHours{From: r.PostFormValue("from"), To: r.PostFormValue("to"), TimeZone: w.Zone}
 	}
@@ -56,8 +60,9 @@ func readPreferences(r *http.Request) contacts.Preferences {
 func (v *visit) contacts() ([]contacts.Subscription, error) {
 	all, err := v.Guests.Subscriptions(v.Context())
 	for i := range all {
-		if len(all[i].Types) == 0 {
-			all[i].Types = v.allKinds()
+		if w := &all[i].Preferences; len(w.Types) == 0 || len(w.Offered) > 0 {
+			turnedOff := func(kind string) bool { return slices.Contains(w.Offered, kind) && !slices.Contains(w.Types, kind) }
+			w.Types, w.Offered = slices.DeleteFunc(v.allKinds(), turnedOff), v.allKinds()
 		}
 	}
 	return all, err
@@ -119,7 +124,7 @@ func (v *visit) validate(w *contacts.Preferences) string {
 
 // askForCode sends a code to the submitted address, and stores the preferences until the code is confirmed.
 func (p *Portal) askForCode(v *visit) (http.Handler, error) {
-	form := contactForm{account: v.PostFormValue("account"), address: strings.TrimSpace(v.PostFormValue("address")), preferences: readPreferences(v.Request)}
+	form := contactForm{account: v.PostFormValue("account"), address: strings.TrimSpace(v.PostFormValue("address")), preferences: v.readPreferences()}
 	return p.submitContact(v, form)
 }
 
@@ -157,7 +162,7 @@ func (p *Portal) submitContact(v *visit, form contactForm) (http.Handler, error)
 // changeContact saves new preferences for a contact.
 func (p *Portal) changeContact(v *visit, one contacts.Subscription) (http.Handler, error) {
 	before := one.Preferences
-	one.Preferences = readPreferences(v.Request)
+	one.Preferences = v.readPreferences()
 	if wrong := v.validate(&one.Preferences); wrong != "" {
 		return v.show(http.StatusUnprocessableEntity, v.say("Notifications"), notifyPath, contactPage(v, &one, wrong)), nil
 	}

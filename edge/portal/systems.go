@@ -64,7 +64,7 @@ func (v *visit) system() (s system, err error) {
 	if s.desc, err = describe(s.Vendor); err != nil || s.Account != "" {
 		return s, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", s.ID)
 	}
-	s.tests = slices.DeleteFunc(v.Integrations.Samples(s.Vendor), func(t eventtypes.Type) bool { return event.IsPlannerType(t.Name) })
+	s.tests = slices.DeleteFunc(v.Integrations.Samples(s.Vendor), func(t eventtypes.Type) bool { return t.Internal || event.IsPlannerType(t.Name) })
 	if h, err := v.Integrations.Health(v.Context(), integrations.Ref{ID: s.ID}); err == nil { // the page is still useful without health data
 		s.fails, s.unmapped = refuses(&s.Integration, &h), h.Condition == event.ConditionUnmapped
 	}

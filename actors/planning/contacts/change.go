@@ -340,7 +340,7 @@ func (tx *transaction) add(p *addressChange, in *event.Integration) {
 	tx.putIntegration(in)
 	tx.link(in.ID).Own = true
 	for _, pattern := range p.channels {
-		tx.addMapping(in, event.Mapping{Types: w.Types, Targets: []event.Target{w.target(in.ID)}, ChargedTo: tx.by.tenant()}, pattern)
+		tx.addMapping(in, w.mapping(in.ID, tx.by), pattern)
 	}
 }
 

@@ -1,6 +1,7 @@
 package contacts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -55,6 +56,31 @@ func (s *Service) Adopt(ctx context.Context) (adopted int, err error) {
 		}
 	}
 	return adopted, failed
+}
+
+// NoteOffered completes the choices of event types that releases up to 1.7 have stored, so that they match the types that are declared
+// later. A type that is declared already stays off, because its owner may have turned it off.
+func (s *Service) NoteOffered(ctx context.Context, declared []string) (failed error) {
+	offered := append([]string{
+		event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeWeddingCancelled, event.TypeGuestCountChanged, event.TypeBookingConfirmed,
+		event.TypeBookingUpdated, event.TypeBookingCancelled, event.TypeCapacityChanged, event.TypeSetupChanged, event.TypeClientMessage,
+	}, declared...)
+	incomplete := func(m event.Mapping) bool { return len(m.Types) > 0 && len(m.Offered) == 0 }
+	for _, m := range collect.Filter(s.registry.Mappings(), incomplete) {
+		e, ok := s.registry.Lookup(m.Targets[0].Integration)
+		if !ok || !isAddress(&e.Integration) || s.OfMapping(&m) == "" {
+			continue
+		}
+		err := s.update(ctx, Editor{}, e.Integration.Owner, func(tx *transaction) error {
+			for _, own := range collect.Filter(tx.ownMappings(e.Integration.ID), incomplete) {
+				own.Offered = offered
+				tx.putMapping(&e.Integration, own)
+			}
+			return nil
+		})
+		failed = cmp.Or(failed, err)
+	}
+	return failed
 }
 
 // latestWeddings returns the ID of each participant's latest wedding, by owner.

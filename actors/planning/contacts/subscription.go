@@ -17,11 +17,12 @@ import (
 
 // Preferences says which updates an address or a system gets, and when.
 type Preferences struct {
-	Types  []string          `json:"types"`          // empty means all
-	Zone   string            `json:"zone,omitempty"` // time zone for the times in messages; empty if unknown
-	Quiet  *event.QuietHours `json:"quiet,omitempty"`
-	Window event.Duration    `json:"window,omitempty"` // digest window; 0 sends each update immediately
-	Urgent bool              `json:"urgent,omitempty"` // cancellations and date changes skip quiet hours and digests
+	Types   []string          `json:"types"`             // empty means all
+	Offered []string          `json:"offered,omitempty"` // see [event.Mapping.Offered]
+	Zone    string            `json:"zone,omitempty"`    // time zone for the times in messages; empty if unknown
+	Quiet   *event.QuietHours `json:"quiet,omitempty"`
+	Window  event.Duration    `json:"window,omitempty"` // digest window; 0 sends each update immediately
+	Urgent  bool              `json:"urgent,omitempty"` // cancellations and date changes skip quiet hours and digests
 }
 
 // Defers reports whether updates can wait for a digest or for the end of quiet hours.
@@ -31,6 +32,11 @@ func (w *Preferences) Defers() bool { return w.Window > 0 || w.Quiet != nil }
 func (w *Preferences) Check() error {
 	_, err := time.LoadLocation(w.Zone)
 	return cmp.Or(err, registry.CheckMapping(event.Mapping{ID: "preferences", Pattern: "a", Types: w.Types, Targets: []event.Target{w.target("a")}}))
+}
+
+// mapping returns the model of the mappings to an integration, without an ID or a pattern.
+func (w *Preferences) mapping(integration string, by Editor) event.Mapping {
+	return event.Mapping{Types: w.Types, Offered: w.Offered, Targets: []event.Target{w.target(integration)}, ChargedTo: by.tenant()}
 }
 
 func (w *Preferences) target(integration string) event.Target {
@@ -47,7 +53,7 @@ func (w *Preferences) target(integration string) event.Target {
 // preferencesOf is the inverse of target, for a mapping with one target.
 func preferencesOf(m *event.Mapping) Preferences {
 	t := &m.Targets[0]
-	w := Preferences{Types: m.Types, Quiet: t.QuietHours}
+	w := Preferences{Types: m.Types, Offered: m.Offered, Quiet: t.QuietHours}
 	if t.Digest != nil {
 		w.Window = t.Digest.Window
 	}
@@ -190,12 +196,12 @@ func (tx *transaction) subscribe(in *event.Integration, patterns []string, w Pre
 			continue
 		}
 		left = slices.Delete(left, at, at+1)
-		m.Types, m.Targets = w.Types, []event.Target{w.target(in.ID)}
+		m.Types, m.Offered, m.Targets = w.Types, w.Offered, []event.Target{w.target(in.ID)}
 		m.ChargedTo = cmp.Or(m.ChargedTo, tx.by.tenant())
 		tx.putMapping(in, m)
 	}
 	for _, pattern := range left {
-		tx.addMapping(in, event.Mapping{Types: w.Types, Targets: []event.Target{w.target(in.ID)}, ChargedTo: tx.by.tenant()}, pattern)
+		tx.addMapping(in, w.mapping(in.ID, tx.by), pattern)
 	}
 	tx.adopt(in, tx.after.Pending.Mappings, false) // an earlier release may have stored some
 	if tx.isFirst(in.ID) {

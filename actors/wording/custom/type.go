@@ -3,12 +3,16 @@ package custom
 
 import "github.com/wedsync/wedsync/actors/event"
 
-// Type is the part of a declared event type that messages to people use. An undeclared type has the zero Type.
+// Type is the part of a declared event type that routing and messages to people use. An undeclared type has the zero Type.
 type Type struct {
 	Title       string
 	StatesFacts bool
+	Internal    bool      // suppliers and couples do not get it
 	Message     *Template // nil if it has none
 }
+
+// Offered reports whether suppliers and couples can choose the type in the portal.
+func (t Type) Offered() bool { return t.Title != "" && !t.Internal }
 
 // Types returns the current declaration of an event type. It is safe for concurrent use, and does not block.
 type Types func(name string) Type

@@ -17,7 +17,7 @@ func (n *Node) skipMigrationIfNew(ctx context.Context) error {
 // addMigration adds the job that converts the data of earlier releases.
 func (n *Node) addMigration() {
 	n.addTask(func(ctx context.Context) error {
-		n.jobs.Loop(ctx, "migration", func(ctx context.Context) { n.System.Migrate(ctx, n.calendars.Import) })
+		n.jobs.Loop(ctx, "migration", func(ctx context.Context) { n.System.Migrate(ctx, n.types.Offered, n.calendars.Import) })
 		<-ctx.Done() // the node stops when any task returns
 		return nil
 	})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -14,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
 type eventTypeInput struct {
@@ -25,12 +27,16 @@ type putEventTypeInput struct {
 	Body eventtypes.Type
 }
 
-func (svc *Service) listEventTypes(context.Context, *op.None) (*op.Page[eventtypes.Type], error) {
-	return op.Listed(svc.cfg.EventTypes.All(), ""), nil
+func (svc *Service) listEventTypes(ctx context.Context, _ *op.None) (*op.Page[eventtypes.Type], error) {
+	hidden := func(t eventtypes.Type) bool { return t.Internal && !visible.InternalTypes(ctx) }
+	return op.Listed(slices.DeleteFunc(svc.cfg.EventTypes.All(), hidden), ""), nil
 }
 
-func (svc *Service) getEventType(_ context.Context, in *eventTypeInput) (*eventtypes.Type, error) {
+func (svc *Service) getEventType(ctx context.Context, in *eventTypeInput) (*eventtypes.Type, error) {
 	t, err := svc.cfg.EventTypes.Get(in.Name)
+	if t.Internal && !visible.InternalTypes(ctx) {
+		return nil, noType(fmt.Errorf("%w: %.80q", eventtypes.ErrUnknown, in.Name))
+	}
 	return &t, noType(err)
 }
 
@@ -46,8 +52,8 @@ func (svc *Service) putEventType(ctx context.Context, in *putEventTypeInput) (_ 
 		return nil, problem.New(problem.FieldInvalid, "the name %.80q in the body does not match %.80q in the path", in.Body.Name, in.Name)
 	}
 	in.Body.Name = in.Name
-	if in.Body.Message != nil { // an older node would send its own wording, and drop the message when the type is saved through it
-		if err := svc.cfg.Upgrade.Require(upgrade.After475938d1, "giving an event type a message"); err != nil {
+	if in.Body.Message != nil || in.Body.Internal { // an older node would ignore both, and drop them when the type is saved through it
+		if err := svc.cfg.Upgrade.Require(upgrade.After475938d1, "hiding an event type or giving it a message"); err != nil {
 			return nil, err
 		}
 	}
@@ -103,16 +109,16 @@ func (svc *Service) KnownTypes(ctx context.Context) []KnownType {
 	return all
 }
 
-// OwnTitle returns the title of a custom event type, or "" for a built-in or unknown type.
+// OwnTitle returns the title of a custom event type, or "" for a built-in, internal or unknown type.
 func (svc *Service) OwnTitle(eventType string) string {
 	t, err := svc.cfg.EventTypes.Get(eventType)
-	if err != nil || t.BuiltIn {
+	if err != nil || t.BuiltIn || t.Internal {
 		return ""
 	}
 	return t.Title
 }
 
-// OwnTypes returns the custom event types that have a title.
-func (svc *Service) OwnTypes() []eventtypes.Type {
-	return slices.DeleteFunc(svc.cfg.EventTypes.All(), func(t eventtypes.Type) bool { return t.BuiltIn || t.Title == "" })
+// OfferedTypes returns the custom event types that suppliers and couples can choose.
+func (svc *Service) OfferedTypes() []eventtypes.Type {
+	return slices.DeleteFunc(svc.cfg.EventTypes.All(), func(t eventtypes.Type) bool { return !svc.cfg.EventTypes.Wording(t.Name).Offered() })
 }

@@ -52,8 +52,8 @@ func (svc *Service) test(ctx context.Context, in *TestInput) (_ *event.Attempt, 
 }
 
 // describe returns a vendor's description, or the zero value for an unknown vendor. It adds a sample for each custom
-// event type that has an example and that the vendor supports.
-func (svc *Service) describe(vendor string) contract.Description {
+// event type that has an example and that the vendor supports. It includes internal types only if internal is set.
+func (svc *Service) describe(vendor string, internal bool) contract.Description {
 	d := vendors.Describe(vendor)
 	if len(d.Samples) == 0 {
 		return d
@@ -62,7 +62,7 @@ func (svc *Service) describe(vendor string) contract.Description {
 	like := d.Samples[0]
 	for _, t := range svc.cfg.EventTypes.All() {
 		unsupported := d.Sends != nil && !slices.Contains(d.Sends, t.Name)
-		if t.BuiltIn || len(t.Example) == 0 || unsupported {
+		if t.BuiltIn || len(t.Example) == 0 || unsupported || t.Internal && !internal {
 			continue
 		}
 		like.Type, like.Payload = t.Name, t.Example
@@ -85,7 +85,10 @@ func (svc *Service) sendSample(ctx context.Context, e *registry.Entry, eventType
 		if _, err := adapter.Lookup(e.Integration.Vendor); err != nil {
 			return event.Attempt{}, err
 		}
-		d := svc.describe(e.Integration.Vendor)
+		if t.Internal && !event.SeesInternalTypes(e.Integration.Owner) {
+			return event.Attempt{}, problem.New(problem.FieldInvalid, "the type %s is not sent to suppliers or couples; choose another type", t.Name)
+		}
+		d := svc.describe(e.Integration.Vendor, true)
 		if i := sampleOf(d, eventType); i >= 0 && !d.Internal {
 			ev := d.Samples[i]
 			if id := e.Integration.Owner["supplierId"]; id != "" {
@@ -97,13 +100,14 @@ func (svc *Service) sendSample(ctx context.Context, e *registry.Entry, eventType
 	return svc.cfg.Engine.Test(ctx, e.Integration.ID, eventType)
 }
 
-func (svc *Service) vendors(context.Context, *op.None) (*op.Page[contract.Description], error) {
-	return op.Listed(lists.Map(contract.Vendors(), svc.describe), ""), nil
+func (svc *Service) vendors(ctx context.Context, _ *op.None) (*op.Page[contract.Description], error) {
+	describe := func(vendor string) contract.Description { return svc.describe(vendor, visible.InternalTypes(ctx)) }
+	return op.Listed(lists.Map(contract.Vendors(), describe), ""), nil
 }
 
 // Samples returns the event types that a test can send to the vendor, including custom types.
 func (svc *Service) Samples(vendor string) (all []eventtypes.Type) {
-	for _, sample := range svc.describe(vendor).Samples {
+	for _, sample := range svc.describe(vendor, true).Samples {
 		t, err := svc.cfg.EventTypes.Get(sample.Type)
 		if err != nil {
 			t.Name = sample.Type

@@ -72,3 +72,9 @@ func MayRedirect(c op.Caller, name string, data Secrecy) error {
 	}
 	return problem.New(problem.ScopeMissing, "this change to %.80q could redirect %s, so the scope %s is required; the API key has %s", name, what, scope, c.Scopes())
 }
+
+// InternalTypes reports whether the caller may see the event types that are hidden from suppliers and couples.
+func InternalTypes(ctx context.Context) bool {
+	c := op.CallerOf(ctx)
+	return !c.Bound() || c.Plans()
+}

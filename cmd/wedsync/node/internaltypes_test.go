@@ -1,0 +1,38 @@
+package node_test
+
+import (
+	"net/http"
+	"testing"
+)
+
+func TestAnInternalTypeReachesNoSupplier(t *testing.T) {
+	t.Parallel()
+	product := openStudio(t)
+	product.call("PUT /api/event-types/risk.flagged", `{"title":"Flagged","example":{"score":91},"internal":true}`)
+	product.call("PUT /api/weddings/w1/participants/kim", `{"name":"Kim","email":"kim@cakes.test"}`)
+	product.awaitMail("kim@cakes.test", "Boathouse")
+	product.call("PUT /api/integrations/dashboards", `{"vendor":"supplier-dashboards","everybody":true,"settings":{"channel":"supplier:copies:kim"}}`)
+	product.call("PUT /api/mappings/dashboards", `{"pattern":"supplier:dashboard:kim","targets":[{"integration":"dashboards"}]}`)
+	backend := product.endpoint("backend", "supplier:dashboard:kim", "", `,"types":["risk.flagged"]`)
+
+	product.emit("supplier:dashboard:kim", "risk.flagged", 0, `"weddingId":"w1","text":"Secret"`)
+	product.emit("supplier:dashboard:kim", "menu.chosen", 0, `"weddingId":"w1","text":"Fish"`)
+	product.awaitMail("kim@cakes.test", "Fish")
+	wantWords(t, "the backend's first event", backend(), "Secret")
+	wantWords(t, "the forwarded events", product.get("channels/supplier:copies:kim/history").text, "Fish", "!Secret")
+	for _, mail := range product.mailsTo("kim@cakes.test") {
+		wantWords(t, "her mail", mail, "!Secret")
+	}
+
+	kim := product.withKey("channels:read integrations:read", `,"owner":{"supplierId":"kim"},"channels":["supplier:dashboard:{supplierId}"]`)
+	for _, path := range []string{"event-types", "vendors"} {
+		wantWords(t, "the product's "+path, product.get(path).text, "risk.flagged")
+		wantWords(t, "her "+path, kim.get(path).text, "!risk.flagged")
+	}
+	if status, body := kim.try("GET /api/event-types/risk.flagged", ""); status != http.StatusNotFound {
+		t.Errorf("she reads the type: %d %s", status, body)
+	}
+	if status, body := product.try("PUT /api/event-types/timeline.updated", `{"internal":true}`); status != http.StatusUnprocessableEntity {
+		t.Errorf("hiding a built-in type: %d %s", status, body)
+	}
+}
