@@ -75,14 +75,18 @@ func TestUnsignedReferenceSelectsOnlyRoutedEvents(t *testing.T) {
 		in.Owner = map[string]string{"supplierId": "5"}
 	})
 	unmapped := n.appendRoom("planner:notes", "secret-unmapped", "")
-	foreign := n.appendRoom("couple:updates:c", "secret-foreign", `,"supplierId":"6"`)
-	first, last := n.appendRoom("couple:updates:c", "barn", ""), n.appendRoom("couple:updates:c", "garden", "")
-	n.results(3)
+	const own = "supplier:dashboard:5"
+	n.storeMapping(directMapping("own", own, "wa"))
+	foreign := n.appendRoom(own, "secret-foreign", `,"supplierId":"6"`)
+	strangers := n.appendRoom("couple:updates:c", "secret-wedding", "")
+	first, last := n.appendRoom(own, "barn", ""), n.appendRoom(own, "garden", "")
+	n.results(4)
 	id := func(ev *event.Event) string { return event.DeliveryID(ev.Channel, ev.ID, "wa") }
 	n.reportFailed("s1", fmt.Sprintf("%s.0.0.%d", id(unmapped), unmapped.Seq))
 	n.reportFailed("s2", fmt.Sprintf("%s.0.0.%d", id(foreign), foreign.Seq))
-	n.reportFailed("s3", fmt.Sprintf("%s.0.0.%d.%d.%d.%d", id(last), unmapped.Seq, foreign.Seq, first.Seq, last.Seq))
-	n.results(5) // the late failure has one, and so has its resend
+	n.reportFailed("s3", fmt.Sprintf("%s.0.0.%d", id(strangers), strangers.Seq))
+	n.reportFailed("s4", fmt.Sprintf("%s.0.0.%d.%d.%d.%d.%d", id(last), unmapped.Seq, foreign.Seq, strangers.Seq, first.Seq, last.Seq))
+	n.results(6) // the late failure has one, and so has its resend
 	n.emptied()
 	if got := told(t, sim, 2); len(got) != 3 || !strings.HasSuffix(got[2], "2 updates: c1\nA: Room: barn\nA: Room: garden") {
 		t.Errorf("WhatsApp got %q, want two messages and a digest of both", got)

@@ -175,7 +175,7 @@ func TestALaggingNodeLosesNoDelivery(t *testing.T) {
 	n, s := startAs(t, node{now: time.Now, lag: lag}), newSink(t)
 	n.connect("42", s)
 	n.removeMapping("crm")
-	ev := n.appendFrom("api", "bookings", "e1", "timeline.updated", `{`+ceremony+`,"notes":"a/0"}`)
+	ev := n.appendFrom("api", "bookings", "e1", "timeline.updated", `{`+ceremony+`,"supplierId":"42","notes":"a/0"}`)
 	n.awaitRouted()
 
 	lag.lags.Store(true)

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -23,9 +24,17 @@ func (c LogCaller) Do(ctx context.Context, call *event.Call) *event.Answer {
 	if call.Event == nil {
 		return c.Next.Do(ctx, call)
 	}
-	done, err := c.Log.Append(ctx, call.Event)
+	events := []*event.Event{call.Event}
+	if len(call.Channels) > 0 {
+		events = collect.Map(call.Channels, func(channel string) *event.Event {
+			ev := *call.Event
+			ev.Channel = channel
+			return &ev
+		})
+	}
+	done, err := c.Log.AppendAll(ctx, events)
 	switch {
-	case err == nil && done.Duplicate:
+	case err == nil && done[0].Duplicate:
 		return &event.Answer{Status: http.StatusOK}
 	case err == nil:
 		return &event.Answer{Status: http.StatusCreated}

@@ -81,9 +81,10 @@ func TestOwnersAreNotifiedOfOutages(t *testing.T) {
 
 	crm.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	mail.Faults().Add(vendors.Fault{Reset: true, Contains: "bob@example.com"})
-	for _, channel := range []string{"couple:updates:c1", "supplier:dashboard:77"} {
+	for supplier, channel := range map[string]string{"42": "couple:updates:c1", "77": "supplier:dashboard:77"} {
+		payload := strings.Replace(dateChanged, "{", `{"supplierId":"`+supplier+`",`, 1)
 		_, err = n.journal.Append(t.Context(), &event.Event{
-			V: 1, ID: "moved", Channel: channel, Type: "wedding.date_changed", Source: "api", Payload: json.RawMessage(dateChanged), OccurredAt: clock.now(), AcceptedAt: clock.now(),
+			V: 1, ID: "moved", Channel: channel, Type: "wedding.date_changed", Source: "api", Payload: json.RawMessage(payload), OccurredAt: clock.now(), AcceptedAt: clock.now(),
 		})
 		if err != nil {
 			t.Fatal(err)

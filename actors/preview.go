@@ -12,7 +12,9 @@ const ReasonHeld = routing.ReasonScheduled
 
 // Preview returns the delivery that the event would produce for an integration; see [routing.Router.Preview].
 func (s *System) Preview(ev *event.Event, id string) (routing.Preview, error) {
-	return s.router.Preview(s.weddings.Previewer().Event(ev, id), id)
+	ctx, cancel := context.WithTimeout(context.Background(), s.cfg.Timeout)
+	defer cancel()
+	return s.router.Preview(ctx, s.weddings.Previewer().Event(ev, id), id)
 }
 
 // Compare returns how a changed mapping would affect the deliveries of events; see [routing.Router.Compare].

@@ -15,6 +15,8 @@ type Call struct {
 	HTTP  *HTTPCall
 	Mail  *Mail
 	Event *Event // an event to append to the log
+	// Channels, if there are any, each get a copy of Event in place of its own channel.
+	Channels []string
 	// Recipient identifies the recipient if the vendor has a per-recipient rate limit. Otherwise it is empty.
 	Recipient string
 }

@@ -148,6 +148,9 @@ const (
 	ReasonSuperseded    = "superseded"         // skipped: the recipient has newer values of everything in it
 	ReasonUnaffected    = "unaffected"         // skipped: the change concerns only other people's times, or a delay that is told separately
 	ReasonUnreachable   = "unreachable"        // skipped: a participant has no address to which the news could be sent
+	ReasonNoWedding     = "no_wedding"         // skipped: the event is for the participants, but identifies no wedding that its sender belongs to
+	ReasonNoParticipant = "no_participant"     // skipped: the event's wedding has no participant whom the target selects
+	ReasonSentAsUpdate  = "sent_as_update"     // skipped: the event changes the wedding, which keeps its participants up to date anyway
 	ReasonOptedOut      = "opted_out"          // the recipient opted out with the vendor
 	ReasonUnsubscribed  = "unsubscribed"       // the recipient used the link to unsubscribe
 	ReasonComplained    = "complained"         // the recipient reported a mail as spam

@@ -207,8 +207,7 @@ func CheckID(id string) error {
 }
 
 // Mapping routes events to integrations. It applies to events of the listed types on channels that match Pattern.
-// A target is an integration or a category. For a category, the event goes to each integration whose owner
-// variables equal the values that the pattern captured.
+// If a target is a category, the event goes to each integration whose owner variables equal the values that the pattern captured.
 type Mapping struct {
 	V       int      `json:"v"`
 	ID      string   `json:"id"`             // see CheckID
@@ -261,7 +260,7 @@ func (m *Mapping) Validate() error {
 		}
 	}
 	if len(m.Targets) == 0 {
-		return fmt.Errorf("mapping %s: targets: name at least one category or integration", m.ID)
+		return fmt.Errorf("mapping %s: targets: name at least one category or integration, or the participants", m.ID)
 	}
 	if len(m.Targets) > MaxTargets {
 		return fmt.Errorf("mapping %s: targets: has %d items; the maximum is %d, so move the rest to another mapping", m.ID, len(m.Targets), MaxTargets)

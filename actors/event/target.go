@@ -3,13 +3,21 @@ package event
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
-// Target is a destination of a mapping, either a category or one integration, together with its delivery rules.
+// ParticipantsID is the ID of the built-in integration that publishes events on the channels of their weddings' participants. The
+// recipient of one of its deliveries is a role, or empty for all participants.
+const ParticipantsID = "wedsync-participants"
+
+// Target is a destination of a mapping, together with its delivery rules. It is a category, one integration, or the participants of
+// the event's wedding.
 type Target struct {
-	Category    Category `json:"category,omitempty"`
-	Integration string   `json:"integration,omitempty"`
+	Category     Category `json:"category,omitempty"`
+	Integration  string   `json:"integration,omitempty"`
+	Participants bool     `json:"participants,omitempty" doc:"Publishes the event on the channel of each participant of its wedding."`
+	Roles        []string `json:"roles,omitempty" minItems:"1" doc:"Restricts participants to those with one of these roles. Default: all."`
 
 	// Types restricts the target to some of the mapping's event types. Empty means all of them.
 	Types []string `json:"types,omitempty"`
@@ -67,11 +75,21 @@ func fieldErrorf(field, format string, args ...any) *FieldError {
 	return &FieldError{field, fmt.Sprintf(format, args...)}
 }
 
+const oneDestination = "set exactly one of category, integration and participants"
+
 // check validates the target. types are the event types of its mapping.
 func (t *Target) check(types []string) *FieldError {
 	switch {
+	case t.Participants:
+		if err := t.checkParticipants(); err != nil {
+			return err
+		}
+	case len(t.Roles) > 0:
+		return fieldErrorf("roles", "applies only to a target with participants: true")
+	case t.Integration == ParticipantsID:
+		return fieldErrorf("integration", "%s is built in; set participants: true instead", ParticipantsID)
 	case (t.Category == "") == (t.Integration == ""):
-		return fieldErrorf("", "set exactly one of category and integration")
+		return fieldErrorf("", oneDestination)
 	case t.Category != "":
 		if err := t.Category.Check(); err != nil {
 			return fieldErrorf("", "%v", err)
@@ -106,20 +124,31 @@ func (t *Target) check(types []string) *FieldError {
 			return fieldErrorf(fmt.Sprintf("critical[%d]", i), "%v", err)
 		}
 	}
-	return t.checkRecipients()
+	return checkRecipients("recipients", "an address", t.Recipients)
 }
 
-// checkRecipients applies the checks that do not depend on the vendor.
-func (t *Target) checkRecipients() *FieldError {
-	if len(t.Recipients) > MaxRecipients {
-		return fieldErrorf("recipients", "has %d items; the maximum is %d", len(t.Recipients), MaxRecipients)
+// checkParticipants validates what is particular to a target for the participants.
+func (t *Target) checkParticipants() *FieldError {
+	if t.Category != "" || t.Integration != "" {
+		return fieldErrorf("", oneDestination)
 	}
-	for i, r := range t.Recipients {
-		field := fmt.Sprintf("recipients[%d]", i)
+	if len(t.Recipients) > 0 || t.QuietHours != nil || t.Digest != nil {
+		return fieldErrorf("", "remove recipients, quietHours and digest; each participant's own mappings and contact decide them")
+	}
+	return checkRecipients("roles", "a role", t.Roles)
+}
+
+// checkRecipients applies the checks that do not depend on the vendor to a list of addresses or roles. noun is what errors call an item.
+func checkRecipients(list, noun string, all []string) *FieldError {
+	if len(all) > MaxRecipients {
+		return fieldErrorf(list, "has %d items; the maximum is %d", len(all), MaxRecipients)
+	}
+	for i, r := range all {
+		field := fmt.Sprintf("%s[%d]", list, i)
 		switch {
-		case r == "" || len(r) > MaxRecipientBytes || !printable(r):
-			return fieldErrorf(field, "%.80q: an address must be 1 to %d bytes of printable UTF-8", r, MaxRecipientBytes)
-		case slices.Contains(t.Recipients[:i], r):
+		case strings.TrimSpace(r) == "" || len(r) > MaxRecipientBytes || !printable(r):
+			return fieldErrorf(field, "%.80q: %s must be 1 to %d bytes of printable UTF-8", r, noun, MaxRecipientBytes)
+		case slices.Contains(all[:i], r):
 			return fieldErrorf(field, "%s is listed twice", r)
 		}
 	}

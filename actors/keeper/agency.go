@@ -32,8 +32,8 @@ func (c *Assign) run(ctx context.Context, k *Keeper, name event.WeddingName) (Re
 	return Result{}, k.create(ctx, name)
 }
 
-// AwaitAssignments returns once this node knows the current agency of every wedding. If the index stays unavailable, it gives
-// up after a timeout, and routing uses the last known agencies. It fails only when ctx is done.
+// AwaitAssignments returns once this node knows the current agency and participants of every wedding. If the index stays unavailable,
+// it gives up after a timeout, and routing uses the last known ones. It fails only when ctx is done.
 func (s *Service) AwaitAssignments(ctx context.Context) error {
 	if time.Now().UnixNano() < s.bypassUntil.Load() {
 		return nil
@@ -43,7 +43,7 @@ func (s *Service) AwaitAssignments(ctx context.Context) error {
 	for s.Index.Await(limited) != nil && ctx.Err() == nil {
 		if !backoff.Sleep(limited, 100*time.Millisecond) && ctx.Err() == nil {
 			s.bypassUntil.Store(time.Now().Add(patience).UnixNano())
-			s.Log.Error().Msg("cannot read the index of weddings; routing events by their weddings' last known agencies")
+			s.Log.Error().Msg("cannot read the index of weddings; routing events by their weddings' last known agencies and participants")
 			break
 		}
 	}

@@ -252,7 +252,7 @@ func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cau
 func (c *catchUp) dues(ev *event.Event, st *facts.Statement) (all []Due) {
 	for _, match := range c.Registry.Resolve(ev) {
 		d, skipped, err := c.Router.Route(match, ev, c.Now())
-		if skipped == event.ReasonOther {
+		if !IsTracked(d, skipped) {
 			continue
 		}
 		whole := c.Intake().due(Routed{Match: match, Delivery: d, Outcome: event.Delivered}, st)

@@ -65,6 +65,12 @@ func (it Intake) InvolvesStranger(st *facts.Statement) bool {
 // IsPersonal reports whether the vendors of a category send messages to people.
 func IsPersonal(c event.Category) bool { return KindOf(c) != tracking.KindSystem }
 
+// IsTracked reports whether a wedding keeps track of a delivery, which routing may have skipped for a reason. An event for the
+// participants brings them no facts.
+func IsTracked(d *event.Delivery, skipped string) bool {
+	return skipped != event.ReasonOther && d.Integration != event.ParticipantsID
+}
+
 // Routing is an event on one channel, with its deliveries.
 type Routing struct {
 	Event     *event.Event
@@ -132,6 +138,9 @@ func (it Intake) Resend(ctx context.Context, ev *event.Event, r Routed, how Rese
 		return false
 	}
 	Forward(r, ev, st)
+	if !IsTracked(r.Delivery, "") {
+		return false
+	}
 	result, err := it.track(ctx, []Routing{{Event: ev, Statement: st, Routed: []Routed{r}}}, nil, &how)
 	if err != nil || len(result.Dues) == 0 {
 		return false
@@ -231,13 +240,6 @@ func factsOnly(match registry.Match, ev *event.Event, st *facts.Statement) bool 
 	whole, err := routing.Encode(match, ev)
 	reduced, failed := routing.Encode(match, bare)
 	return err == nil && failed == nil && bytes.Equal(whole, reduced)
-}
-
-// Forward lets a delivery to another channel pass on who stated its facts and when, unless an owner controls it.
-func Forward(r Routed, ev *event.Event, st *facts.Statement) {
-	if in := &r.Match.Entry.Integration; isInternal(in.Vendor) && len(in.Owner) == 0 {
-		r.Delivery.Origin = cmp.Or(ev.Origin, &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: ev.Intent})
-	}
 }
 
 // viewer returns the owner who reads what a match sends, or nil if only the product's own people do.

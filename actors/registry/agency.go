@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Agencies keeps agencies apart. An integration of an agency, or of one of its own contacts, receives no event about a wedding
@@ -15,6 +16,8 @@ type Agencies struct{ r *Registry }
 type Weddings interface {
 	// AgencyOfNames returns the agency of the wedding with the given [event.Event.WeddingNames].
 	AgencyOfNames(names []event.WeddingName) string
+	// Meant returns the wedding that an event with those names is about, or nil.
+	Meant(names []event.WeddingName) *wedding.Entry
 	// Has reports whether a stored wedding has the name.
 	Has(name event.WeddingName) bool
 }
@@ -52,7 +55,7 @@ func (as *Agencies) subjectOf(ev *event.Event) subject {
 		return subject{}
 	}
 	s := subject{channelAgency: event.AgencyOfChannel(ev.Channel), authorAgency: event.AgencyOf(ev.Author)}
-	names := as.weddingNames(ev)
+	names := as.r.Owners.WeddingNames(ev)
 	if len(names) == 0 {
 		return s
 	}
@@ -71,9 +74,9 @@ func (as *Agencies) OfWeddingOn(channel string) string {
 	return as.subjectOf(&event.Event{Channel: channel, Payload: []byte(`{}`)}).weddingAgency
 }
 
-// weddingNames returns the names of an event's wedding, including those that only the mappings or the channel reveal.
-func (as *Agencies) weddingNames(ev *event.Event) []event.WeddingName {
-	_, vars := as.r.Owners.Of(ev.Channel)
+// WeddingNames returns the names of an event's wedding, including those that only the mappings or the channel reveal.
+func (o *Owners) WeddingNames(ev *event.Event) []event.WeddingName {
+	_, vars := o.Of(ev.Channel)
 	if names := ev.WeddingNames(vars); len(names) > 0 || vars != nil {
 		return names
 	}
@@ -143,7 +146,7 @@ func (as *Agencies) DependsOnAssignment(ev *event.Event) bool {
 	if !as.r.Settings.hasAgencies.Load() || event.IsPlannerChannel(ev.Channel) || !as.mapsToAgency(ev) {
 		return false
 	}
-	names := as.weddingNames(ev)
+	names := as.r.Owners.WeddingNames(ev)
 	return len(names) > 0 && event.AgencyOfID(names[0].ID) == ""
 }
 

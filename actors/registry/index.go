@@ -22,6 +22,7 @@ type index struct {
 	stored        func(agency string) *Stored
 	tokenSourceOf func(account string, secrets event.Secrets) grant.TokenSource
 
+	participants    *Entry // see participantsIntegration; read-only
 	integrations    map[string]*slot
 	deleted         map[string]struct{} // IDs that were deleted and not stored again
 	groups          map[string][]*slot  // by groupKey
@@ -69,7 +70,7 @@ func newIndex(config *Config) *index {
 	for _, c := range event.Categories() {
 		names[string(c)] = string(c)
 	}
-	return &index{
+	x := &index{
 		config: config, names: names,
 		integrations:    map[string]*slot{},
 		deleted:         map[string]struct{}{},
@@ -88,10 +89,15 @@ func newIndex(config *Config) *index {
 		usage:           map[tenantID]usage{},
 		charges:         map[recordKey]charge{},
 	}
+	x.participants = x.newEntry(participantsIntegration(), nil, 0)
+	return x
 }
 
 // entry returns the integration, decoding it if it is not cached. It returns nil if the integration does not exist.
 func (x *index) entry(id string) *Entry {
+	if id == event.ParticipantsID {
+		return x.participants
+	}
 	s := x.integrations[id]
 	if s == nil || s.data == nil {
 		return nil
@@ -345,6 +351,9 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 			m.rank = 1
 		}
 		recipients := r.mapping.Targets[target].Recipients
+		if e == x.participants {
+			recipients = r.mapping.Targets[target].Roles
+		}
 		if len(recipients) == 0 {
 			found = append(found, m)
 		}
@@ -356,6 +365,10 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 	for i := range r.mapping.Targets {
 		t := &r.mapping.Targets[i]
 		if !t.Takes(eventType) && !impliesCancellation(t.Types, eventType) {
+			continue
+		}
+		if t.Participants {
+			add(x.participants, i)
 			continue
 		}
 		if t.Integration != "" {

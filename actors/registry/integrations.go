@@ -44,6 +44,9 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 
 // check replaces an integration by a copy that has its category and settings, and validates it.
 func (r *Registry) check(in *event.Integration) error {
+	if in.ID == event.ParticipantsID {
+		return errBuiltIn
+	}
 	if *in = cloneIntegration(*in); len(in.Settings) == 0 {
 		in.Settings = json.RawMessage(`{}`)
 	}
@@ -191,6 +194,9 @@ func (r *Registry) change(ctx context.Context, id string, edit func(*event.Integ
 }
 
 func (c Conditional) change(ctx context.Context, id string, edit func(*event.Integration) bool) error {
+	if id == event.ParticipantsID {
+		return &InvalidError{What: "integration", ID: id, Err: errBuiltIn}
+	}
 	r, key := c.r, recordKey{configBucket, integrationPrefix + id}
 	return r.retry(ctx, key, func() (uint64, error) {
 		e, ok := r.Lookup(id)
@@ -237,7 +243,7 @@ func (r *Registry) CheckAmong(m event.Mapping, integrations []event.Integration)
 	_, err := checkMapping(m, func(id string) string {
 		return cmp.Or(collect.First(integrations, func(in event.Integration) bool { return in.ID == id }).Vendor, r.vendorOf(id))
 	})
-	if err != nil {
+	if err := cmp.Or(err, r.checkUnderstood(&m)); err != nil {
 		return err
 	}
 	return r.Quota.check(m.ChargedTo, r.Quota.mappingGrowth(m))

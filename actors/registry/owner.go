@@ -22,7 +22,7 @@ import (
 //     template. A channel that a mapping declares as shared names no owner.
 //   - In its payload, in the field supplierId. A couple can also be named by the event's weddingId.
 //
-// An integration does not receive an event that names a different owner.
+// An integration does not receive an event that names a different owner. See also [Registry.OtherWedding].
 type Owners struct{ r *Registry }
 
 // NotFor returns the owner of an event, such as "supplierId 77", if it differs from the integration's owner.
@@ -33,7 +33,7 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 	}
 	of := ""
 	for name, own := range in.Owner {
-		told := payloadID(ev.Payload, name)
+		told := PayloadID(ev.Payload, name)
 		if told == "" && event.IsCoupleVar(name) && len(r.Owners.named(name, strings.Split(ev.Channel, ":"))) == 0 {
 			told = ev.WeddingID
 			if names := ev.WeddingNames(nil); told == own && isOtherKind(names, name, own) {
@@ -66,13 +66,7 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 		if vars[name] == own {
 			continue
 		}
-		named := []string{vars[name]}
-		if named[0] == "" {
-			named = r.Owners.named(name, segments)
-		}
-		if len(named) == 0 {
-			named = ownerAtTemplatePosition(in.Channel, channel, name)
-		}
+		named := r.Owners.onChannel(name, segments, in, vars)
 		if len(named) == 0 || slices.Contains(named, own) && !r.Owners.contested(in, name, segments, named) {
 			continue
 		}
@@ -84,6 +78,17 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 		return ""
 	}
 	return of
+}
+
+// onChannel returns the values that a channel may have for one of the variables of an integration's owner.
+func (o *Owners) onChannel(name string, segments []string, in *event.Integration, vars map[string]string) []string {
+	if vars[name] != "" {
+		return []string{vars[name]}
+	}
+	if named := o.named(name, segments); len(named) > 0 {
+		return named
+	}
+	return ownerAtTemplatePosition(in.Channel, strings.Join(segments, ":"), name)
 }
 
 // contested reports whether another known owner is among the values that a channel may have for a variable of an integration's
@@ -312,8 +317,8 @@ func (x *index) owns(name, value string) bool {
 	return x.owners[string(appendVar(buf[:0], name, value))] > 0
 }
 
-// payloadID returns the string or number in a payload field, or "" if there is none.
-func payloadID(payload json.RawMessage, name string) string {
+// PayloadID returns the string or number in a payload field, or "" if there is none.
+func PayloadID(payload json.RawMessage, name string) string {
 	if !bytes.Contains(payload, []byte(name)) && !bytes.Contains(payload, []byte(`\u`)) {
 		return "" // fast path that avoids decoding most payloads
 	}

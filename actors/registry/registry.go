@@ -342,6 +342,7 @@ func cloneMapping(m event.Mapping) event.Mapping {
 	for i := range m.Targets {
 		t := &m.Targets[i]
 		t.Types, t.Recipients, t.Critical = slices.Clone(t.Types), slices.Clone(t.Recipients), slices.Clone(t.Critical)
+		t.Roles = slices.Clone(t.Roles)
 		t.QuietHours, t.Digest = clonePointer(t.QuietHours), clonePointer(t.Digest)
 	}
 	return m

@@ -40,6 +40,7 @@ type Changes struct {
 	Other       int    `json:"other" doc:"Number of events that the integration would receive with a different body."`
 	Dead        int    `json:"dead" doc:"Number of additional events that would become dead letters."`
 	Later       int    `json:"later,omitempty" doc:"Number of events whose quiet hours or digest would change."`
+	Skipped     int    `json:"skipped,omitempty" doc:"Number of additional events for the participants that would be skipped."`
 }
 
 // Difference describes how the delivery of one event to one integration would change.
@@ -50,7 +51,7 @@ type Difference struct {
 	Type        string          `json:"type"`
 	Integration string          `json:"integration"`
 	Recipient   string          `json:"recipient,omitempty" doc:"The recipient that the mapping names."`
-	Change      string          `json:"change" enum:"more,fewer,other,dead,later"`
+	Change      string          `json:"change" enum:"more,fewer,other,dead,later,skipped"`
 	Before      Fate            `json:"before"`
 	After       Fate            `json:"after"`
 	Patch       json.RawMessage `json:"patch,omitempty" doc:"JSON Patch (RFC 6902) from the old body to the new one, with test operations that show the old values."`
@@ -92,7 +93,7 @@ func (r *Router) Compare(ctx context.Context, m event.Mapping, events []*event.E
 			c.FirstSeq = ev.Seq
 		}
 		c.LastSeq = ev.Seq
-		before, after := r.fates(r.Registry.Resolve(ev), ev), r.fates(draft.Resolve(ev), ev)
+		before, after := r.fates(ctx, r.Registry.Resolve(ev), ev), r.fates(ctx, draft.Resolve(ev), ev)
 		all := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
 		slices.SortFunc(all, addressee.compare)
 		for _, to := range slices.Compact(all) {
@@ -113,16 +114,16 @@ func (a addressee) compare(b addressee) int {
 }
 
 // fates routes an event to each matched integration and recipient, and returns the results.
-func (r *Router) fates(matches []registry.Match, ev *event.Event) map[addressee]Fate {
+func (r *Router) fates(ctx context.Context, matches []registry.Match, ev *event.Event) map[addressee]Fate {
 	all := make(map[addressee]Fate, len(matches))
 	for _, m := range matches {
-		d, skipped, err := r.Route(m, ev, r.Now().UTC())
+		d, _, skipped, err := r.dryRun(ctx, m, ev, r.Now().UTC())
 		f := Fate{Mapping: m.Mapping, Outcome: fateSent, body: d.Body}
 		switch {
 		case err != nil:
 			f.Outcome, f.Reason, f.Detail = fateDead, Reason(err), err.Error()
 		case skipped != "":
-			f.Outcome, f.Reason, f.Detail = fateSkipped, skipped, describeSkip(skipped)
+			f.Outcome, f.Reason, f.Detail = fateSkipped, skipped, describeSkip(skipped, m)
 		default:
 			f.Detail = m.When(ev.Type)
 		}
@@ -153,6 +154,9 @@ func (c *Comparison) add(changes map[string]*Changes, ev *event.Event, to addres
 	case sent && before.Detail != after.Detail:
 		d.Change = "later"
 		change.Later++
+	case to.integration == event.ParticipantsID && after.Outcome == fateSkipped && before.Outcome == fateNone:
+		d.Change = "skipped"
+		change.Skipped++
 	default:
 		if sent {
 			c.Unchanged++

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -28,6 +29,7 @@ type Preview struct {
 	Payload     json.RawMessage `json:"payload,omitempty" doc:"The payload after the mapping's fields are applied. Absent if the mapping has no fields."`
 	Request     *PreviewRequest `json:"request,omitempty" doc:"The request, for an integration that uses HTTP."`
 	Mail        *PreviewMail    `json:"mail,omitempty" doc:"The message, for an integration that uses email."`
+	Channels    []string        `json:"channels,omitempty" doc:"The channels on which the event would be published, for the participants or an integration whose target is a channel."`
 }
 
 // PreviewRequest is an HTTP request without its secrets.
@@ -49,7 +51,7 @@ type PreviewMail struct {
 
 // Preview returns the delivery that the event would produce for an integration, including the request. It makes
 // no calls and stores nothing. It returns ErrUnknown if the integration does not exist.
-func (r *Router) Preview(ev *event.Event, id string) (Preview, error) {
+func (r *Router) Preview(ctx context.Context, ev *event.Event, id string) (Preview, error) {
 	entry, ok := r.Registry.Lookup(id)
 	if !ok {
 		return Preview{}, fmt.Errorf("%w: %q", ErrUnknown, id)
@@ -70,17 +72,31 @@ func (r *Router) Preview(ev *event.Event, id string) (Preview, error) {
 		return p, nil
 	}
 	p.Mapping = match.Mapping
-	err := r.preview(&p, match, ev)
+	if id == event.ParticipantsID {
+		return r.previewRoles(ctx, p, collect.Filter(chosen, own), ev)
+	}
+	err := r.preview(ctx, &p, match, ev)
 	return p, err
 }
 
+// previewRoles previews the deliveries to the participants, one for each role. If any is sent, Reason belongs to one that is not.
+func (r *Router) previewRoles(ctx context.Context, p Preview, matches []registry.Match, ev *event.Event) (Preview, error) {
+	for _, match := range matches {
+		if err := r.preview(ctx, &p, match, ev); err != nil {
+			return p, err
+		}
+	}
+	return p, nil
+}
+
 // preview fills in p for a match. A failure that would cause a dead letter is reported in p, not returned.
-func (r *Router) preview(p *Preview, match registry.Match, ev *event.Event) error {
+func (r *Router) preview(ctx context.Context, p *Preview, match registry.Match, ev *event.Event) error {
 	entry := match.Entry
 	now := r.Now().UTC()
-	d, skipped, err := r.Route(match, ev, now)
+	d, channels, skipped, err := r.dryRun(ctx, match, ev, now)
+	p.Channels = collect.AppendNew(p.Channels, channels...)
 	if skipped != "" {
-		p.Reason, p.Detail = skipped, describeSkip(skipped)
+		p.Reason, p.Detail = skipped, describeSkip(skipped, match)
 		return nil
 	}
 	if err == nil {
@@ -104,14 +120,25 @@ func (r *Router) preview(p *Preview, match registry.Match, ev *event.Event) erro
 	return nil
 }
 
-func describeSkip(skipped string) string {
+func describeSkip(skipped string, match registry.Match) string {
 	switch skipped {
 	case event.ReasonDisabled:
 		return "the integration is disabled"
 	case event.ReasonEcho:
 		return "the event came from this integration"
 	case event.ReasonOther:
-		return "the event's channel or payload belongs to a different owner than the integration"
+		return "the event belongs to a different owner than the integration, or that owner does not work on its wedding"
+	case event.ReasonLoop, event.ReasonHops:
+		return "the event has already passed through this integration, or through too many others"
+	case event.ReasonNoWedding:
+		return "the event identifies no stored wedding, or its sender does not belong to that wedding"
+	case event.ReasonNoParticipant:
+		if match.Recipient != "" {
+			return fmt.Sprintf("the wedding has no participant with the role %q to send the event to", match.Recipient)
+		}
+		return "the wedding has no participant to send the event to"
+	case event.ReasonSentAsUpdate:
+		return "the event changes the wedding, so its participants get it as an update"
 	}
 	return "the vendor does not accept events of this type"
 }
@@ -132,12 +159,15 @@ func addCall(p *Preview, entry *registry.Entry, d *event.Delivery, now time.Time
 		return err
 	}
 	m := &masker{entry: entry}
-	if call.HTTP != nil {
+	switch {
+	case call.HTTP != nil:
 		p.Request = &PreviewRequest{
 			Method: call.HTTP.Method, URL: m.url(call.HTTP.URL), Header: m.header(call.HTTP.Header), Body: m.text(string(call.HTTP.Body)),
 		}
-	} else {
+	case call.Mail != nil:
 		p.Mail = m.mail(call.Mail)
+	case d.Integration != event.ParticipantsID: // its channels are not in its settings
+		p.Channels = []string{call.Event.Channel}
 	}
 	return m.err
 }

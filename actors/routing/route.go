@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -23,6 +24,8 @@ type Router struct {
 	MaxHops  int // events caused by a longer chain of deliveries are skipped
 	// AgencyOf, unless it is nil, returns the agency of a wedding, or "".
 	AgencyOf func(wedding string) string
+	// Participants is keeper.Previewer.Participants. Only previews need it.
+	Participants func(context.Context, registry.Match, *event.Delivery, *event.Event) (channels []string, skipped string, err error)
 }
 
 // Route builds the delivery of an event to one integration and recipient. If the delivery must not be sent,
@@ -48,6 +51,9 @@ func (r *Router) Address(match registry.Match, ev *event.Event, now time.Time) (
 	r.Registry.Basis.Set(d, match)
 	if reason := r.PassOver(match, ev); reason != "" {
 		return d, reason, nil
+	}
+	if r.Registry.OtherWedding(ev, &match.Entry.Integration, match.Vars) {
+		return d, event.ReasonOther, nil
 	}
 	defer Recovered(&err)
 	if _, err = match.Entry.Connection(); err == nil {
@@ -106,13 +112,14 @@ func (r *Router) ReceiptOf(ev *event.Event) (*event.Receipt, contract.Reference)
 	return &receipt, ref
 }
 
-// PassOver returns the reason to skip a matched integration, or "" if the integration should receive the event.
+// PassOver returns the reason to skip a matched integration, or "". It does not ask who works on the event's wedding; see
+// [registry.Registry.OtherWedding].
 func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string) {
 	in := &match.Entry.Integration
 	switch {
 	case in.Disabled:
 		return event.ReasonDisabled
-	case ev.Source == event.WebhookSource+in.ID:
+	case ev.Source == event.WebhookSource+in.ID, ev.Origin != nil && ev.Origin.Source == event.WebhookSource+in.ID:
 		return event.ReasonEcho // sending the event back could make the vendor report it again
 	case slices.Contains(ev.Via, in.ID):
 		return event.ReasonLoop
@@ -120,6 +127,8 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 		return event.ReasonHops
 	case r.Registry.NotFor(ev, in, match.Vars) != "", r.Registry.OtherAgency(ev, in):
 		return event.ReasonOther
+	case in.ID == event.ParticipantsID && changesWedding(match, ev):
+		return event.ReasonSentAsUpdate
 	}
 	return ""
 }

@@ -36,15 +36,16 @@ type Entry struct {
 	Drafted   bool     `json:"drafted,omitempty"`   // it has unsent changes
 	Ways      string   `json:"ways,omitempty"`      // see Wedding.Ways
 	Cancelled bool     `json:"cancelled,omitempty"`
-	Owners    []string `json:"owners,omitempty"`   // of the participants; see Owner.String
-	Left      []string `json:"left,omitempty"`     // the owners of the removed participants, who may still write
-	Channels  []string `json:"channels,omitempty"` // the wedding's and the participants'
-	Changed   string   `json:"changed,omitempty"`  // the day of the last change, if that is after the start or the start is unknown
-	Due       int64    `json:"due,omitempty"`      // when the wedding must be woken, in Unix seconds; 0 for never
-	Early     bool     `json:"early,omitempty"`    // it has questions to record, which a node may do before Due
-	Planned   bool     `json:"planned,omitempty"`  // see Wedding.Planned
-	Settled   int      `json:"settled,omitempty"`  // the wedding may await review if the log has more gaps than this
-	LoopEnd   int64    `json:"loopEnd,omitempty"`  // until when it counts as changing in a loop, in Unix seconds
+	Owners    []string `json:"owners,omitempty"`    // of the participants; see Owner.String
+	Left      []string `json:"left,omitempty"`      // the owners of the removed participants, who may still write
+	Withdrawn []string `json:"withdrawn,omitempty"` // those of Owners whose bookings are all cancelled
+	Channels  []string `json:"channels,omitempty"`  // the wedding's and the participants'
+	Changed   string   `json:"changed,omitempty"`   // the day of the last change, if that is after the start or the start is unknown
+	Due       int64    `json:"due,omitempty"`       // when the wedding must be woken, in Unix seconds; 0 for never
+	Early     bool     `json:"early,omitempty"`     // it has questions to record, which a node may do before Due
+	Planned   bool     `json:"planned,omitempty"`   // see Wedding.Planned
+	Settled   int      `json:"settled,omitempty"`   // the wedding may await review if the log has more gaps than this
+	LoopEnd   int64    `json:"loopEnd,omitempty"`   // until when it counts as changing in a loop, in Unix seconds
 
 	ContactRoles string `json:"contactRoles,omitempty"` // see Wedding.ContactRoles
 
@@ -113,6 +114,10 @@ func (w *Wedding) Entry() *Entry {
 		} else {
 			e.Left = append(e.Left, p.Owner.String())
 		}
+		mayBeWithdrawn := len(p.Bookings) > 0 && w.Facts[p.Bookings[0]].Current().Value == facts.Cancelled // saves the snapshot
+		if mayBeWithdrawn && w.Snapshot().Withdrawn(p.Owner) {
+			e.Withdrawn = append(e.Withdrawn, p.Owner.String())
+		}
 	}
 	return e
 }
@@ -134,7 +139,17 @@ func (e *Entry) Admits(owner facts.Owner) bool {
 	if isPlanner || e.Private == "" && e.identity().belongsTo(owner) {
 		return true
 	}
-	participates := slices.ContainsFunc(e.Owners, func(key string) bool {
+	return isAmong(owner, e.Owners) && e.hasParties(owner)
+}
+
+// Employs is like Admits, but false for a supplier whose bookings are all cancelled.
+func (e *Entry) Employs(owner facts.Owner) bool {
+	return e.Admits(owner) && !isAmong(owner, e.Withdrawn)
+}
+
+// isAmong reports whether an owner is one of some people or a part of one; see [facts.Owner.String].
+func isAmong(owner facts.Owner, people []string) bool {
+	return slices.ContainsFunc(people, func(key string) bool {
 		for pair := range strings.SplitSeq(key, ",") {
 			if name, value, _ := strings.Cut(pair, "="); owner[name] != value {
 				return false
@@ -142,7 +157,6 @@ func (e *Entry) Admits(owner facts.Owner) bool {
 		}
 		return true
 	})
-	return participates && e.hasParties(owner)
 }
 
 // Query selects entries of the index. They are ordered by start, with unknown starts last, and then by ID.

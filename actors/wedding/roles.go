@@ -39,6 +39,25 @@ func (st Staffing) resolveRoles() {
 	}
 }
 
+// Channels returns one channel for each supplier who works on the wedding in a role, or in any role if that is empty. It leaves out
+// those whom wanted rejects. The channel is the supplier's dashboard, unless the supplier has only others.
+func (st Staffing) Channels(role string, wanted func(*team.Participant) bool) (channels []string) {
+	snapshot := st.w.Snapshot()
+	for _, p := range st.w.Participants.Active() {
+		hasRole := role == "" || team.SameRole(p.Role, role)
+		if !hasRole || !wanted(p) || snapshot.Withdrawn(p.Owner) {
+			continue
+		}
+		own := st.w.Participants.EntryOf(p.Owner).ChannelsOrDefault() // the same for all of the supplier's roles
+		if slices.Contains(own, p.Dashboard()) {
+			channels = collect.AppendNew(channels, p.Dashboard())
+		} else if len(own) > 0 {
+			channels = collect.AppendNew(channels, own[0])
+		}
+	}
+	return channels
+}
+
 // Audience says whom an item concerns, given the rows of a wedding's table. The item may be a draft's. It returns the participants
 // whom the item names or who have one of its roles, the roles that none of them has, and whether it is for everybody instead.
 func Audience(item runsheet.Item, rows []messaging.Row) (named []messaging.Row, unfilled []string, everybody bool) {

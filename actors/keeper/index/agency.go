@@ -7,16 +7,10 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// AgencyOfNames returns the agency of the wedding with the given [event.Event.WeddingNames], or "". It picks the same
-// wedding as the keeper does.
+// AgencyOfNames returns the agency of the wedding with the given [event.Event.WeddingNames], or "".
 func (x *Index) AgencyOfNames(names []event.WeddingName) string {
-	if e := x.Lookup(names[0].String()); e != nil {
+	if e := x.named(names); e != nil {
 		return e.Agency
-	}
-	if len(names) > 1 {
-		if couple := x.Lookup(names[1].String()); couple != nil && couple.WeddingID == "" { // otherwise it is their second wedding
-			return couple.Agency
-		}
 	}
 	return event.AgencyOfID(names[0].ID)
 }

@@ -33,6 +33,11 @@ func (s *Service) call(ctx context.Context, conn contract.Connection, d *event.D
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	if d.Integration == event.ParticipantsID {
+		if ending := s.addressParticipants(ctx, d, call); ending != nil {
+			return 0, *ending
+		}
+	}
 	if callhook.Check(ctx) != nil {
 		return 0, contract.Verdict{Reason: reasonWithheld}
 	}

@@ -31,7 +31,7 @@ type Result struct {
 
 // Skipped reports whether the adapter has found nothing to send. That is no failure.
 func (a *Result) Skipped() bool {
-	reasons := []string{event.ReasonUnsupported, event.ReasonSuperseded, record.ReasonNotLinked}
+	reasons := []string{event.ReasonUnsupported, event.ReasonSuperseded, record.ReasonNotLinked, event.ReasonNoWedding, event.ReasonNoParticipant}
 	return a.Verdict.Kind == contract.KindDead && slices.Contains(reasons, a.Verdict.Reason)
 }
 

@@ -21,7 +21,7 @@ type Result struct {
 	router     *Router
 	span       tracing.Span
 	statement  *facts.Statement   // nil if the event is not about a wedding
-	routed     []keeper.Routed    // all deliveries but those to another owner's integrations
+	routed     []keeper.Routed    // the deliveries that the wedding tracks
 	unprepared []timed            // see Prepare
 	receipt    *event.Receipt     // set if the event reports the status of an earlier delivery
 	reference  contract.Reference // identifies that delivery

@@ -31,13 +31,13 @@ type Router struct {
 	changes changes
 }
 
-// NeedsAgency reports whether an event's matches depend on its wedding's agency. If so, call AwaitAgencies before Route.
-func (rt *Router) NeedsAgency(ev *event.Event) bool {
-	return rt.Registry.Agencies.DependsOnAssignment(ev)
+// NeedsIndex reports whether an event's deliveries depend on its wedding's agency or participants. If so, call AwaitIndex before Route.
+func (rt *Router) NeedsIndex(ev *event.Event) bool {
+	return rt.Registry.Agencies.DependsOnAssignment(ev) || rt.Registry.Owners.DependsOnParticipants(ev)
 }
 
-// AwaitAgencies waits until this node knows the current agency of every wedding.
-func (rt *Router) AwaitAgencies(ctx context.Context) error { return rt.Weddings.AwaitAssignments(ctx) }
+// AwaitIndex waits until this node knows the current agency and participants of every wedding.
+func (rt *Router) AwaitIndex(ctx context.Context) error { return rt.Weddings.AwaitAssignments(ctx) }
 
 // Route resolves the event's mappings and encodes a delivery for each integration they lead to.
 func (rt *Router) Route(ev *event.Event) *Result {
@@ -75,8 +75,10 @@ func (rt *Router) Route(ev *event.Event) *Result {
 		if res.statement != nil {
 			keeper.Forward(r, ev, res.statement)
 		}
-		if skipped != event.ReasonOther {
+		if keeper.IsTracked(d, skipped) {
 			res.routed = append(res.routed, r)
+		} else if skipped == "" { // Schedule does not see it
+			d.Urgent = rt.IsUrgent(ev)
 		}
 	}
 	if res.span.Recording() {

@@ -211,6 +211,11 @@ func (c *Composer) readPart(ctx context.Context, entry *registry.Entry, d *event
 		}
 	}
 	match, err := c.Admission.AdmitTo(entry, d, ev)
+	if refusal := submit.RefusalOf(err); refusal != nil && refusal.Reason == event.ReasonOther { // this node may not know of a new participant yet
+		if err = c.Weddings.AwaitAssignments(ctx); err == nil {
+			match, err = c.Admission.AdmitTo(entry, d, ev)
+		}
+	}
 	if err != nil {
 		return part{}, err
 	}

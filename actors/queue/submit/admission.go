@@ -41,6 +41,9 @@ func (a *Admission) Admit(entry *registry.Entry, ev *event.Event, unmapped bool)
 	refusal := &origin.RefusalError{Reason: routing.ReasonNoMapping, Detail: "no mapping routes the event to the integration"}
 	matches = slices.DeleteFunc(matches, func(m registry.Match) bool {
 		reason := a.Router.PassOver(m, ev)
+		if reason == "" && m.Mapping != "" && a.Registry.OtherWedding(ev, &entry.Integration, m.Vars) {
+			reason = event.ReasonOther
+		}
 		if reason != "" {
 			refusal.Reason, refusal.Detail = reason, "routing skips the event for the integration"
 		}

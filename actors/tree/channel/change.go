@@ -14,7 +14,7 @@ func (ch *channel) routeCopy() {
 	head := &ch.events[0]
 	change := head.change
 	copies := collect.Filter(change.Unclaimed(), ch.router.Routes) // a shard may have moved while the change waited
-	if ch.awaitAgencies(copies...) {
+	if ch.awaitIndex(copies...) {
 		return
 	}
 	if change.Claim() {

@@ -43,9 +43,9 @@ type backlog struct {
 // unrouted is an event in a channel's actor.
 type unrouted struct {
 	*shards.RoutedEvent
-	change   *router.Change // nil if it is routed alone
-	offered  bool           // Offers has its deliveries
-	assigned bool           // this node knows the current agency of its wedding
+	change  *router.Change // nil if it is routed alone
+	offered bool           // Offers has its deliveries
+	indexed bool           // this node has the current index entry of its wedding
 }
 
 // handled reports whether a delivery was settled before a takeover, or offered before the actor restarted.
@@ -91,7 +91,7 @@ func (ch *channel) route() {
 		ch.routeCopy()
 		return
 	}
-	if ch.awaitAgencies(head.Event) {
+	if ch.awaitIndex(head.Event) {
 		return
 	}
 	res := ch.router.Route(head.Event)
@@ -103,12 +103,12 @@ func (ch *channel) route() {
 	ch.persist(ch.merge(res), func() { ch.schedule(res) })
 }
 
-// awaitAgencies starts to wait for the weddings' agencies if a copy of the oldest event needs them, and reports whether it did.
-func (ch *channel) awaitAgencies(copies ...*event.Event) bool {
-	if ch.events[0].assigned || !slices.ContainsFunc(copies, ch.router.NeedsAgency) {
+// awaitIndex starts to wait for the index of weddings if a copy of the oldest event needs it, and reports whether it did.
+func (ch *channel) awaitIndex(copies ...*event.Event) bool {
+	if ch.events[0].indexed || !slices.ContainsFunc(copies, ch.router.NeedsIndex) {
 		return false
 	}
-	ch.persist(ch.router.AwaitAgencies, func() { ch.events[0].assigned = true })
+	ch.persist(ch.router.AwaitIndex, func() { ch.events[0].indexed = true })
 	return true
 }
 

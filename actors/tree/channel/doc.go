@@ -4,7 +4,7 @@
 // Each event passes through these steps. Those in brackets run in a worker, and are skipped if the event does not need
 // them. Package router implements them.
 //
-//	admit ──> [await agency] ──> route ──> [merge into the wedding] ──> [pace] ──> offer ──> [commit]
+//	admit ──> [await index] ──> route ──> [merge into the wedding] ──> [pace] ──> offer ──> [commit]
 //
 // If several of the node's channels carry an event, the first that reaches it takes all copies through the steps up to the
 // merge (change.go). Each channel still offers its own deliveries, in its own order.
@@ -25,7 +25,7 @@
 //
 // These results return as closures in a tree.Callback. Each is listed under the method that requests it:
 //
-//	awaitAgencies  the weddings' agencies are known
+//	awaitIndex     the weddings' agencies and participants are known
 //	route          the event has been merged into its wedding
 //	lead           all copies of the event have been merged
 //	routeCopy      another channel has finished with the copies

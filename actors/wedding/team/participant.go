@@ -44,11 +44,17 @@ const MaxParticipants = 100
 
 // ChannelsOrDefault returns the participant's channels. A supplier who has none is reached on their dashboard.
 func (p *Participant) ChannelsOrDefault() []string {
-	if id := p.Owner[facts.SupplierVar]; len(p.Channels) == 0 && event.ValidSegment(id) {
-		return []string{"supplier:dashboard:" + id}
+	if len(p.Channels) == 0 && event.ValidSegment(p.Owner[facts.SupplierVar]) {
+		return []string{p.Dashboard()}
 	}
 	return p.Channels
 }
+
+// Dashboard returns the default channel of a participant who has a supplierId.
+func (p *Participant) Dashboard() string { return DashboardPrefix + p.Owner[facts.SupplierVar] }
+
+// DashboardPrefix, followed by a supplier's ID, is that supplier's default channel.
+const DashboardPrefix = "supplier:dashboard:"
 
 // PersonKey returns the key of a participant in Wedding.People.
 func (p *Participant) PersonKey() string { return p.Owner.String() }

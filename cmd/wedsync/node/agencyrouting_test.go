@@ -42,6 +42,9 @@ func TestAnAgencysIntegrationsGetOnlyItsWeddings(t *testing.T) {
 	own := product.ownedLedger("own", "unused:own", event.AgencyOwner("rose"))
 	everything := product.ownedLedger("everything", "**", event.AgencyOwner("rose"))
 	contact := product.ownedLedger("contact", "couple:**", map[string]string{"supplierId": "agency.rose.5"})
+	for _, id := range []string{"r1", "agency.rose.2", "meyer"} {
+		product.call("PUT /api/weddings/"+id+"/participants/five?notify=false", `{"owner":{"supplierId":"agency.rose.5"}}`)
+	}
 	noAgency := product.ownedLedger("models", "couple:updates:l1", event.AgencyOwner("models"))
 	for _, l := range []*ledger{own, everything, contact, noAgency} {
 		l.setOpen()

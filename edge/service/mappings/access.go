@@ -57,6 +57,9 @@ func (svc *Service) mappingProblem(c op.Caller, m *event.Mapping) error {
 	}
 	for i, t := range m.Targets {
 		switch {
+		case t.Participants && !c.Limited():
+		case t.Participants:
+			return problem.New(problem.MappingInvalid, "targets[%d]: the participants can be any suppliers, so this target needs an API key without an owner or channels", i)
 		case t.Category != "" && !c.Bound():
 		case t.Category != "":
 			return problem.New(problem.MappingInvalid, "targets[%d]: an API key that is bound to an owner must target integrations, not categories", i)

@@ -23,6 +23,14 @@ func CategoryWords(c event.Category) string {
 	return cmp.Or(contract.ReachOf(c).Name, systems[c], strings.ReplaceAll(string(c), "-", " "))
 }
 
+// ParticipantsWords returns the display name of a target for the participants with some roles, or for all of them.
+func ParticipantsWords(roles []string) string {
+	if len(roles) == 0 {
+		return "the wedding's participants"
+	}
+	return "the wedding's participants (" + strings.Join(roles, ", ") + ")"
+}
+
 // eventTypeNouns has a plural noun for each event type, for use in mapping titles.
 var eventTypeNouns = map[string]string{
 	event.TypeTimelineUpdated: "timeline changes", event.TypeWeddingDateChanged: "new wedding dates", event.TypeWeddingCancelled: "cancelled weddings",
@@ -69,6 +77,9 @@ func (svc *Service) mappingTitle(m *event.Mapping) string {
 
 // targetTitle returns a target's display name.
 func (svc *Service) targetTitle(t event.Target) string {
+	if t.Participants {
+		return ParticipantsWords(t.Roles)
+	}
 	if t.Category != "" {
 		return CategoryWords(t.Category)
 	}

@@ -16,8 +16,8 @@ export const flows = {
   'adding a mapping from an integration page preselects that integration': async (t) => {
     await t.open('/admin/integration/sim-webhook?tab=events');
     await t.page.getByRole('link', { name: 'Add mapping' }).click();
-    await t.page.getByLabel('Integration or category').waitFor();
-    t.must((await t.page.getByLabel('Integration or category').inputValue()).startsWith('Any system'), 'the target is not preselected');
+    await t.page.getByLabel('Integration, category or roles').waitFor();
+    t.must((await t.page.getByLabel('Integration, category or roles').inputValue()).startsWith('Any system'), 'the target is not preselected');
   },
 
   'testing an integration explains the response': async (t) => {

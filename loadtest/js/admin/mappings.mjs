@@ -17,7 +17,7 @@ export const flows = {
     await t.page.getByLabel('Name', { exact: true }).fill('Guests of the Mill');
     await t.page.getByLabel('Channels').fill('supplier:dashboard:95');
     await t.page.locator('#preview').getByText('incomplete or invalid').waitFor();
-    await t.page.getByLabel('Integration or category').fill('sim-webhook');
+    await t.page.getByLabel('Integration, category or roles').fill('sim-webhook');
     await t.page.locator('#preview').getByText('guest.added on supplier:dashboard:95 to Any system').waitFor();
     await t.page.getByRole('button', { name: 'Save mapping' }).click();
     await t.page.waitForURL('**/admin/mapping/guests');

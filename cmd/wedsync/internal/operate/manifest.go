@@ -77,6 +77,7 @@ func (p place) checkMapping(m event.Mapping) error {
 	for i, t := range m.Targets {
 		empty[fmt.Sprintf("targets[%d].types", i)] = len(t.Types) == 0
 		empty[fmt.Sprintf("targets[%d].recipients", i)] = len(t.Recipients) == 0
+		empty[fmt.Sprintf("targets[%d].roles", i)] = len(t.Roles) == 0
 	}
 	return cmp.Or(registry.CheckMapping(m), p.checkFilters(empty))
 }

@@ -86,6 +86,9 @@ func targetInWords(t event.Target) string {
 		rules = append(rules, "digest")
 	}
 	name := string(t.Category) + t.Integration
+	if t.Participants {
+		name, rules = "participants", t.Roles
+	}
 	if len(rules) == 0 {
 		return name
 	}
@@ -106,14 +109,16 @@ func (c mappingsDeleteCmd) Run(ctx context.Context, node *cli.Client, p cli.Prin
 
 // mappingFlags update a mapping. Fields without a flag keep their values.
 type mappingFlags struct {
-	Name        *string           `help:"Display name. If empty, a description is generated." placeholder:"NAME"`
-	Pattern     string            `help:"Channel pattern." placeholder:"PATTERN"`
-	Type        []string          `help:"Event type; repeatable. Replaces the existing types." placeholder:"TYPE"`
-	Category    []string          `help:"Target category; repeatable. Together with --integration, replaces the existing targets." placeholder:"CATEGORY"`
-	Integration []string          `help:"Target integration; repeatable." placeholder:"ID"`
-	When        *string           `help:"Condition that an event must meet. An empty value removes the condition." placeholder:"EXPRESSION"`
-	Shared      *bool             `help:"Declare that several owners share the channel." negatable:""`
-	Field       map[string]string `help:"Set a payload field from an expression; repeatable. An empty expression removes the rule." placeholder:"NAME=EXPRESSION" mapsep:"none"`
+	Name         *string           `help:"Display name. If empty, a description is generated." placeholder:"NAME"`
+	Pattern      string            `help:"Channel pattern." placeholder:"PATTERN"`
+	Type         []string          `help:"Event type; repeatable. Replaces the existing types." placeholder:"TYPE"`
+	Category     []string          `help:"Target category; repeatable. Together with --integration, --participants and --role, replaces the existing targets." placeholder:"CATEGORY"`
+	Integration  []string          `help:"Target integration; repeatable." placeholder:"ID"`
+	Participants bool              `help:"Target all participants of the event's wedding."`
+	Role         []string          `help:"Target the participants with this role; repeatable." placeholder:"ROLE"`
+	When         *string           `help:"Condition that an event must meet. An empty value removes the condition." placeholder:"EXPRESSION"`
+	Shared       *bool             `help:"Declare that several owners share the channel." negatable:""`
+	Field        map[string]string `help:"Set a payload field from an expression; repeatable. An empty expression removes the rule." placeholder:"NAME=EXPRESSION" mapsep:"none"`
 }
 
 func (f mappingFlags) change(m *event.Mapping) {
@@ -124,7 +129,8 @@ func (f mappingFlags) change(m *event.Mapping) {
 	if len(f.Type) > 0 {
 		m.Types = f.Type
 	}
-	if len(f.Category)+len(f.Integration) > 0 {
+	participants := f.Participants || len(f.Role) > 0
+	if len(f.Category)+len(f.Integration) > 0 || participants {
 		m.Targets = nil
 	}
 	for _, c := range f.Category {
@@ -132,6 +138,9 @@ func (f mappingFlags) change(m *event.Mapping) {
 	}
 	for _, id := range f.Integration {
 		m.Targets = append(m.Targets, event.Target{Integration: id})
+	}
+	if participants {
+		m.Targets = append(m.Targets, event.Target{Participants: true, Roles: f.Role})
 	}
 	if f.When != nil {
 		m.When = *f.When
@@ -235,10 +244,10 @@ func showComparison(p cli.Printer, c routing.Comparison, called func(id string) 
 	}
 	var rows [][]string
 	for _, in := range c.Integrations {
-		rows = append(rows, cli.Numbers(in.Integration, in.More, in.Fewer, in.Other, in.Dead, in.Later))
+		rows = append(rows, cli.Numbers(in.Integration, in.More, in.Fewer, in.Other, in.Dead, in.Later, in.Skipped))
 	}
 	p.Say("")
-	err := p.Table([]string{"integration", "more", "fewer", "other", "dead", "later"}, rows)
+	err := p.Table([]string{"integration", "more", "fewer", "other", "dead", "later", "skipped"}, rows)
 	p.Say("")
 	err = cmp.Or(err, cli.List(p, c.Differences, []string{"seq", "channel", "type", "integration", "change", "how"}, func(d routing.Difference) []string {
 		d.Before.Mapping, d.After.Mapping = called(d.Before.Mapping), called(d.After.Mapping)

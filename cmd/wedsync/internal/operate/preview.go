@@ -62,6 +62,9 @@ func showPreview(p cli.Printer, v routing.Preview) {
 			p.Say("%s", cli.Plain(v.Detail))
 		}
 	}
+	for _, channel := range v.Channels {
+		p.Say("published on %s", channel)
+	}
 	if r := v.Request; r != nil {
 		p.Say("\n%s %s", r.Method, cli.Plain(r.URL))
 		for _, name := range slices.Sorted(maps.Keys(r.Header)) {

@@ -83,8 +83,11 @@ func (x *mappingList) url(page int) string {
 	return site.URL(mappingsPath, parameters)
 }
 
-// targetName returns the display name of a target's integration or category.
+// targetName returns the display name of a target.
 func targetName(t event.Target, names map[string]string) string {
+	if t.Participants {
+		return mappings.ParticipantsWords(t.Roles)
+	}
 	if t.Category != "" {
 		return mappings.CategoryWords(t.Category)
 	}
@@ -172,8 +175,18 @@ func needsPattern(m mappings.Mapping) error {
 
 // targetOf reads one target row.
 func targetOf(get func(string) string) (t event.Target, err error) {
-	if t.Integration = get("to"); get("kind") == "category" {
-		t.Integration, t.Category = "", event.Category(get("to"))
+	switch get("kind") {
+	case "participants":
+		t.Participants = true
+		for role := range strings.SplitSeq(get("to"), ",") { // a role can have several words
+			if role = strings.TrimSpace(role); role != "" {
+				t.Roles = append(t.Roles, role)
+			}
+		}
+	case "category":
+		t.Category = event.Category(get("to"))
+	default:
+		t.Integration = get("to")
 	}
 	t.Types, t.Recipients, t.Critical = listOf(get("targetTypes")), listOf(get("recipients")), listOf(get("critical"))
 	if q := (event.QuietHours{From: get("quietFrom"), To: get("quietTo"), TimeZone: get("quietZone")}); q != (event.QuietHours{}) {

@@ -69,7 +69,12 @@ func (v *Visit) MappingTitle(id string) string {
 }
 
 // NameOrID returns the name of an integration or mapping, or its ID if it no longer exists.
-func NameOrID(names map[string]string, id string) string { return cmp.Or(names[id], id) }
+func NameOrID(names map[string]string, id string) string {
+	if id == event.ParticipantsID { // no list has it
+		return "Participants"
+	}
+	return cmp.Or(names[id], id)
+}
 
 // suggested is the maximum number of suggestions in a field.
 const suggested = 500

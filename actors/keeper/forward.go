@@ -1,0 +1,79 @@
+package keeper
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/team"
+)
+
+// Forward lets a delivery to another channel pass on who stated its facts and when, unless an owner controls it.
+func Forward(r Routed, ev *event.Event, st *facts.Statement) {
+	if in := &r.Match.Entry.Integration; isInternal(in.Vendor) && len(in.Owner) == 0 {
+		r.Delivery.Origin = cmp.Or(ev.Origin, &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: ev.Intent})
+	}
+}
+
+// ToParticipants addresses the call for a delivery to the participants, as the wedding is now. If the event reaches none of them, it
+// returns the reason instead.
+func (s *Service) ToParticipants(ctx context.Context, d *event.Delivery, call *event.Call) (skipped string, err error) {
+	ev := call.Event
+	ev.Channel = d.Channel
+	w, err := s.weddingOf(ctx, ev)
+	if err != nil {
+		return "", err
+	}
+	if w == nil {
+		return event.ReasonNoWedding, nil
+	}
+	supplier := registry.PayloadID(ev.Payload, facts.SupplierVar)
+	call.Channels = w.Staffing().Channels(d.Recipient, func(p *team.Participant) bool {
+		hasIt := slices.Contains(p.ChannelsOrDefault(), d.Channel)
+		return !hasIt && (supplier == "" || supplier == p.Owner[facts.SupplierVar])
+	})
+	if len(call.Channels) == 0 {
+		return event.ReasonNoParticipant, nil
+	}
+	// The ID is the same for every attempt, role and backfill, and for the original's copies on other channels.
+	ev.ID = "evt_" + shorthash.Of(d.EventID+" "+strconv.FormatInt(d.AcceptedAt.UnixNano(), 10)+" "+d.EventType+" "+d.WeddingID, 16)
+	ev.Intent = &event.Intent{Wedding: w.Name().String()} // it replaces the original's, so a declared type states no facts
+	return "", nil
+}
+
+// Participants returns the channels on which a routed delivery to the participants would be published, or why it would be skipped.
+func (pv Previewer) Participants(ctx context.Context, match registry.Match, d *event.Delivery, ev *event.Event) (channels []string, skipped string, err error) {
+	if st := pv.s.Statement(ev); st != nil {
+		Forward(Routed{Match: match, Delivery: d}, ev, st)
+	}
+	conn, _ := match.Entry.Connection() // it has encoded the body
+	call, err := conn.Call(d, pv.s.Now())
+	if err != nil {
+		return nil, "", err
+	}
+	skipped, err = pv.s.ToParticipants(ctx, d, call)
+	return call.Channels, skipped, err
+}
+
+// weddingOf returns the stored wedding that a forwarded event is about, or nil. It also returns nil if the original's author is an
+// owner who does not belong to that wedding. A guest is no owner.
+func (s *Service) weddingOf(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
+	names := s.Registry.Owners.WeddingNames(ev)
+	if len(names) == 0 || ev.Origin == nil { // wedsync's own events have no origin, nor have those that an owner has forwarded
+		return nil, nil
+	}
+	if err := s.Index.Await(ctx); err != nil {
+		return nil, err
+	}
+	e, author := s.Index.Meant(names), ev.Origin.Author
+	if e == nil || e.Private != "" || author[event.AuthorChannel] == "" && !e.Admits(author) {
+		return nil, nil
+	}
+	return s.At(ctx, e.Key)
+}

@@ -1,0 +1,34 @@
+package index
+
+import (
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// named returns the wedding with the given [event.Event.WeddingNames], or nil. It picks the same wedding as the keeper does.
+func (x *Index) named(names []event.WeddingName) *wedding.Entry {
+	e := x.Lookup(names[0].String())
+	if e != nil || len(names) == 1 {
+		return e
+	}
+	if couple := x.Lookup(names[1].String()); couple != nil && couple.WeddingID == "" { // otherwise it is their second wedding
+		return couple
+	}
+	return nil
+}
+
+// Meant returns the wedding that an event with the given [event.Event.WeddingNames] is about, or nil. If the event names only a couple
+// with several weddings, it means the only one that is neither over nor cancelled.
+func (x *Index) Meant(names []event.WeddingName) *wedding.Entry {
+	all := x.OfCouple(names[0].ID)
+	if names[0].Kind != event.CoupleID || len(all) < 2 {
+		return x.named(names)
+	}
+	now := x.common.Now()
+	current := collect.Filter(all, func(e *wedding.Entry) bool { return e.OnOrAfter(now) && !e.Cancelled })
+	if len(current) != 1 {
+		return nil
+	}
+	return current[0]
+}

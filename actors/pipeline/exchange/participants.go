@@ -1,0 +1,47 @@
+package exchange
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/keeper"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logops"
+)
+
+// addressParticipants sets the channels of the call for a delivery to the participants. It returns a verdict if there is no call to make.
+func (s *Service) addressParticipants(ctx context.Context, d *event.Delivery, call *event.Call) *contract.Verdict {
+	skipped, err := s.Weddings.ToParticipants(ctx, d, call)
+	if skipped != "" {
+		return &contract.Verdict{Kind: contract.KindDead, Reason: skipped} // see Result.Skipped
+	}
+	if err == nil && time.Since(d.AcceptedAt) > layout.DedupWindow/2 { // the log may have forgotten the ID
+		call.Channels, err = s.channelsWithout(ctx, call, d.AcceptedAt.Add(-logops.Skew))
+	}
+	switch {
+	case errors.As(err, new(*keeper.UndecodableError)): // it must not hold up the channel's events about other weddings
+		return &contract.Verdict{Kind: contract.KindDead, Reason: event.ReasonEncode, Detail: err.Error()}
+	case err != nil:
+		return &contract.Verdict{Kind: contract.KindRetry, Reason: event.ReasonConnection, Detail: err.Error()}
+	case len(call.Channels) == 0:
+		return &contract.Verdict{Kind: contract.KindDelivered}
+	}
+	return nil
+}
+
+// channelsWithout returns those of a call's channels on which its event has not been published since a time.
+func (s *Service) channelsWithout(ctx context.Context, call *event.Call, since time.Time) (lacking []string, err error) {
+	for _, channel := range call.Channels {
+		seq, err := s.Journal.Buckets.AppendedSince(ctx, channel, call.Event.ID, since)
+		if err != nil {
+			return nil, err
+		}
+		if seq == 0 {
+			lacking = append(lacking, channel)
+		}
+	}
+	return lacking, nil
+}
