@@ -22,9 +22,11 @@ func introduces(c Command) bool {
 	return false
 }
 
+func (k *Keeper) inBulkWork() bool { return !k.bulkAt.IsZero() && k.Now().Sub(k.bulkAt) <= bulkLasts }
+
 // markBulk marks the introductions that bulk work has caused, among the notices after a number. w may be nil.
 func (k *Keeper) markBulk(w *wedding.Wedding, after uint64) {
-	if w == nil || k.bulkAt.IsZero() || k.Now().Sub(k.bulkAt) > bulkLasts {
+	if w == nil || !k.inBulkWork() {
 		return
 	}
 	for _, n := range w.Notices {

@@ -50,7 +50,7 @@ func (d *Directory) Methods(w *wedding.Wedding, p *team.Participant) (methods []
 	}
 	for _, channel := range slices.Concat(p.ChannelsOrDefault(), w.Channels) {
 		for _, match := range d.matchesOn(channel) {
-			if !p.Owner.Includes(d.personOf(match, p.Owner, !slices.Contains(w.Channels, channel))) {
+			if !p.Owner.Includes(d.Router.OwnerReached(match, p.Owner, !slices.Contains(w.Channels, channel))) {
 				continue
 			}
 			in := &match.Entry.Integration
@@ -95,20 +95,6 @@ func (d *Directory) Mapped(w *wedding.Wedding, integration string) bool {
 	}) || len(d.Registry.PatternsTo(func(t event.Target) bool {
 		return t.Integration == integration || t.Category != "" && t.Category == e.Integration.Category
 	})) > 0)
-}
-
-// personOf returns the owner whom a match reaches, or nil for the product's own people and systems. An integration
-// without an owner reaches the owner of the channel if the mapping is for that owner's channels alone.
-func (s *Service) personOf(match registry.Match, channelOwner facts.Owner, ownChannel bool) facts.Owner {
-	if owner := match.Entry.Integration.Principal(); len(owner) > 0 {
-		return owner
-	}
-	for _, id := range channelOwner {
-		if ownChannel && s.Registry.MappingNames(match.Mapping, id) {
-			return channelOwner
-		}
-	}
-	return nil
 }
 
 // DescribeFor implements wedding.Directory.

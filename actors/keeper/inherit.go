@@ -43,7 +43,7 @@ type Relinquish struct {
 func (c *Relinquish) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	roster := k.w.Participants.Roster()
 	k.w.Relinquish(c.People, k.Now())
-	k.w.Messenger().TellRemoved(k.w.Bind(k.Directory()), roster, nil, k.Now())
+	k.tellRemoved(roster, nil)
 	return Result{}, nil
 }
 

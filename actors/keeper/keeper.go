@@ -33,6 +33,8 @@ type Keeper struct {
 	waited  time.Duration // the current command's Request.Waited
 	bulkAt  time.Time     // of the last Request.Bulk
 
+	retryChannelsAt time.Time // see channelRetry
+
 	published map[*Patch]*publication // by the current call of Process, whose next attempt must not publish them again
 	next      *nextSave               // nil unless deferred reports are waiting for it
 	patched   []event.Stamp           // of the statements that the last patch has merged into w

@@ -6,9 +6,11 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
 // Merge makes a duplicate a part of the wedding. Two stored weddings cannot absorb each other, because each is stored as merging
@@ -52,7 +54,12 @@ func (c *Merge) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	}
 	_, err = k.absorb(ctx, key, event.ParseWeddingName(key), func(other *wedding.Wedding) {
 		k.w.Merging = false
+		unbooked := collect.Filter(other.Participants.Roster(), func(p team.Participant) bool { return len(p.Bookings) == 0 })
+		removals, couple := k.removalEvents(other, unbooked), other.CoupleID()
 		k.w.AbsorbDuplicate(k.Directory(), other, k.Now())
+		if k.w.CoupleID() != couple { // otherwise subscribers now know the wedding by the duplicate's ID
+			k.queueRemovals(removals)
+		}
 	})
 	if err == nil {
 		k.mustSave = true

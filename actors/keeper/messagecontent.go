@@ -41,7 +41,7 @@ type Told struct {
 
 // PendingMessageOf describes to its wedding the delivery of an event to a person.
 func (rp Reporter) PendingMessageOf(match registry.Match, st *facts.Statement) messaging.PendingMessage {
-	return messaging.PendingMessage{Owner: rp.s.personOf(match, st.ChannelOwner, true), Viewer: viewer(match, st), Author: st.Author}
+	return messaging.PendingMessage{Owner: rp.s.Router.OwnerReached(match, st.ChannelOwner, true), Viewer: viewer(match, st), Author: st.Author}
 }
 
 // BeginMessage reports that an attempt to a person is about to start, and returns what it must say about one wedding. It

@@ -1,9 +1,11 @@
 package keeper
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
@@ -38,9 +40,18 @@ func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingNam
 
 // seeOff notifies and keeps track of the people on an earlier roster who have left.
 func (k *Keeper) seeOff(roster []team.Participant, notify *bool) {
-	dir := k.Directory()
 	k.w.Staffing().NoteRemoved(roster, k.Now())
-	k.w.Messenger().TellRemoved(k.w.Bind(dir), roster, notify, k.Now())
+	k.tellRemoved(roster, notify)
+}
+
+// tellRemoved notifies the people on an earlier roster who have left. notify, unless it is nil, replaces their Participant.Notify.
+func (k *Keeper) tellRemoved(roster []team.Participant, notify *bool) {
+	left := collect.Filter(roster, func(p team.Participant) bool { return k.w.Participants.ParticipantOf(p.Owner) == nil })
+	for i := range left {
+		left[i].Notify = cmp.Or(notify, left[i].Notify, new(true))
+	}
+	k.queueRemovals(k.removalEvents(k.w, left))
+	k.w.Messenger().TellRemoved(k.w.Bind(k.Directory()), roster, notify, k.Now())
 }
 
 // NoteTold notes that the planner has personally told a supplier whether the supplier is needed.
@@ -61,7 +72,7 @@ type Welcome struct {
 }
 
 func (c *Welcome) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	k.w.Messenger().Welcome(k.w.Bind(k.Directory()), c.Notify, c.Loaded, k.Now())
+	k.w.Welcome(k.Directory(), c.Notify, c.Loaded, k.Now())
 	k.reschedule()
 	return Result{}, nil
 }

@@ -57,7 +57,7 @@ func (pl Policy) MatchFor(w *wedding.Wedding, p *team.Participant, to tracking.A
 		}
 		for _, match := range pl.s.Registry.Resolve(ev) {
 			reached := pl.s.Addresses(&event.Delivery{Integration: match.Entry.Integration.ID, Recipient: match.Recipient})
-			theirs := to == tracking.Address{} && p.Owner.Includes(pl.s.personOf(match, p.Owner, !slices.Contains(w.Channels, channel)))
+			theirs := to == tracking.Address{} && p.Owner.Includes(pl.s.Router.OwnerReached(match, p.Owner, !slices.Contains(w.Channels, channel)))
 			if (theirs || slices.Contains(reached, to)) && pl.s.Router.PassOver(match, ev) == "" {
 				return match, ev
 			}

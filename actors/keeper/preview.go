@@ -5,10 +5,12 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -97,6 +99,23 @@ func (pv Previewer) Event(ev *event.Event, integration string) *event.Event {
 	w.Merge(pv.s.Now(), st)
 	r := Routed{Match: registry.Match{Entry: entry}, Delivery: &event.Delivery{Integration: integration, Contents: []event.Content{st.Content(w.ID)}}}
 	return pv.s.Compose(w, r, []*event.Event{ev}, "")[0]
+}
+
+// Updates returns the updates that a new event would cause on the participants' channels. It returns none unless sees accepts the wedding.
+func (pv Previewer) Updates(ctx context.Context, ev *event.Event, sees func(*wedding.Entry) bool) ([]*event.Event, error) {
+	st := pv.s.Statement(ev)
+	if st == nil || len(st.Facts) == 0 {
+		return nil, nil
+	}
+	at, err := pv.s.place(ctx, st)
+	w, now := at.Found, pv.s.Now()
+	if w == nil || err != nil || !w.AdmitsAuthor(st) || !sees(w.Entry()) {
+		return nil, err
+	}
+	w.Lags = nil // earlier events have caused them
+	w.Merge(now, st)
+	updates := w.ChannelUpdates().Due(now.Add(messaging.SettleFor))
+	return collect.Map(updates, func(u wedding.ChannelUpdate) *event.Event { return pv.s.channelEvent(w, u) }), nil
 }
 
 // Applied returns a copy of the wedding whose facts an event states, as it is or will be once the event has been applied. It

@@ -133,9 +133,9 @@ func (it Intake) routeTogether(ctx context.Context, copies []Routing, part *Part
 
 // Resend registers the delivery of an event that is sent again. It reports whether later events replace the delivery.
 func (it Intake) Resend(ctx context.Context, ev *event.Event, r Routed, how Resend) (superseded bool) {
-	st := it.s.Statement(ev)
+	st := it.s.SentStatement(ev)
 	if st == nil || len(r.Delivery.Digest) > 1 { // a digest's contents and body cover several events
-		return false
+		return it.s.isUndoneRemoval(ev, r)
 	}
 	Forward(r, ev, st)
 	if !IsTracked(r.Delivery, "") {
@@ -252,7 +252,7 @@ func viewer(match registry.Match, st *facts.Statement) facts.Owner {
 
 func (it Intake) due(r Routed, st *facts.Statement) Due {
 	return Due{
-		To: it.s.Addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: it.s.personOf(r.Match, st.ChannelOwner, true),
+		To: it.s.Addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: it.s.Router.OwnerReached(r.Match, st.ChannelOwner, true),
 		Personal: IsPersonal(r.Delivery.Category), Outcome: r.Outcome, Reason: r.Reason,
 	}
 }

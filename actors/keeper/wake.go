@@ -36,6 +36,9 @@ func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 	notified := k.w.Notified
 	onlyRecorded := m.Sent > 0 && k.w.OnlyRecording(k.Now()) // the previous Wake has taken every step
 	k.w.Queue().Sent(m.Sent)
+	if err := k.updateChannels(ctx); err != nil {
+		return Result{}, err
+	}
 	if !onlyRecorded {
 		m.takeSteps(k)
 	}
@@ -73,6 +76,9 @@ func (m *Wake) takeSteps(k *Keeper) {
 	k.w.Due = k.w.Reminder().Remind(k.w.Bind(dir), reminders, k.Now())
 	k.w.Planned = reminders.Enabled
 	k.wakeBy(again)
+	if next := k.w.ChannelUpdates().NextAt(); !next.IsZero() {
+		k.wakeBy(times.Later(next, k.retryChannelsAt))
+	}
 	k.alert()
 }
 

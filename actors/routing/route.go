@@ -125,6 +125,8 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 		return event.ReasonLoop
 	case len(ev.Via) > r.MaxHops:
 		return event.ReasonHops
+	case IsChannelUpdate(ev) && !r.getsUpdates(match, ev.Channel):
+		return event.ReasonOther
 	case r.Registry.NotFor(ev, in, match.Vars) != "", r.Registry.OtherAgency(ev, in):
 		return event.ReasonOther
 	case in.ID == event.ParticipantsID && changesWedding(match, ev):

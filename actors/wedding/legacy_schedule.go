@@ -69,7 +69,7 @@ func (w *Wedding) ScopeList(scope string, now time.Time) {
 	for _, key := range scopes {
 		w.Facts.Add(facts.ListPrefix+key, whole)
 	}
-	w.noteChanges(w.Facts.Values(), now)
+	w.noteChanges(w.currentState(), now)
 	w.renameSchedules(func(key, value string) bool { return value != "" && value == unchanged[key] })
 }
 

@@ -19,6 +19,13 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 	return times.Earlier(next, w.Messenger().BringUpToDate(w.Bind(dir), now))
 }
 
+// Welcome calls [messaging.Messenger.Welcome]. A participant who is now kept up to date is introduced on the participant's channels.
+func (w *Wedding) Welcome(dir Directory, notify map[string]bool, loaded bool, now time.Time) {
+	before := w.currentState()
+	w.Messenger().Welcome(w.Bind(dir), notify, loaded, now)
+	w.ChannelUpdates().note(before, nil, nil, now)
+}
+
 // Report notes a step of a delivery at each of its recipients. When a delivery finishes, the result has the corrections for its facts,
 // including those that waited for it.
 func (w *Wedding) Report(m *messaging.Report, now time.Time) messaging.Effect {

@@ -69,7 +69,8 @@ func (pv Privacy) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	pv.w.forgetDuplicates(s.duplicate)
 	pv.w.Vacancies = slices.DeleteFunc(pv.w.Vacancies, s.vacancy)
 	maps.DeleteFunc(pv.w.People, s.person)
-	pv.w.noteChanges(pv.w.Facts.Values(), now) // for the sheets of those who are gone
+	pv.w.noteChanges(pv.w.currentState(), now) // for the sheets of those who are gone
+	maps.DeleteFunc(pv.w.Lags, s.lag)
 	pv.w.Remarks = slices.DeleteFunc(pv.w.Remarks, s.remark)
 	pv.w.Notices = slices.DeleteFunc(pv.w.Notices, func(n messaging.Notice) bool {
 		s.answer(n.Answer)
@@ -111,6 +112,19 @@ func (s *scrubber) clear(as string, text *string) bool {
 
 func (s *scrubber) channels(all []string) []string {
 	return slices.DeleteFunc(all, func(channel string) bool { return s.refers("channel", channel) })
+}
+
+// lag reports whether a channel is the subject's, and otherwise removes the subject from the values that the channel has.
+func (s *scrubber) lag(channel string, lag *ChannelLag) bool {
+	lag.Updated = slices.DeleteFunc(lag.Updated, func(name string) bool { return s.finds("booking", name) })
+	for name, c := range lag.Missed {
+		if s.finds("booking", name) {
+			delete(lag.Missed, name)
+		} else if s.clear(name, &c.Known) {
+			lag.Missed[name] = c
+		}
+	}
+	return s.refers("channel", channel)
 }
 
 // duplicate reports whether the ID of a former duplicate is the subject's.

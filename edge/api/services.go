@@ -82,7 +82,7 @@ func (s *Services) addConfiguration(set *op.Set, c Config) {
 	})
 	s.Integrations = integrations.New(set, integrations.Config{
 		Registry: c.Registry, Contacts: c.Contacts, EventTypes: c.EventTypes, Mappings: s.Mappings, Settings: s.Settings,
-		Engine: c.Engine, Log: c.Log, Publisher: c.Publisher, Audit: s.Audit, Now: c.Now, Limits: c.Limits,
+		Weddings: c.Weddings, Engine: c.Engine, Log: c.Log, Publisher: c.Publisher, Audit: s.Audit, Now: c.Now, Limits: c.Limits,
 	})
 	s.Keys = keys.New(set, keys.Config{
 		Keyring: c.Keys, People: c.People, Registry: c.Registry, Contacts: c.Contacts, Weddings: c.Weddings,

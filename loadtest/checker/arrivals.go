@@ -2,12 +2,14 @@ package checker
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
 // checkPublished reports a received event that was never published or was refused.
 func (c *check) checkPublished(who, channel, id string, seq uint64) {
 	switch op, ok := c.ops[at(channel, id)]; {
+	case !ok && strings.HasPrefix(id, "update-"): // a wedding has published it on a participant's channel
 	case !ok:
 		c.r.find(&c.r.Wrong, "%s got event %s of %s, sequence %d, which was never published", who, id, channel, seq)
 	case !op.mayHaveHappened():

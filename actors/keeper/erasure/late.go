@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
 )
 
@@ -33,7 +34,7 @@ func (s *Service) eraseLateNotices(ctx context.Context, subject *privacy.Subject
 
 // isNotice reports whether a wedding has published the event.
 func isNotice(ev *event.Event) bool {
-	return ev.Source == event.SystemSource && event.IsPlannerChannel(ev.Channel)
+	return ev.Source == event.SystemSource && event.IsPlannerChannel(ev.Channel) || routing.IsChannelUpdate(ev)
 }
 
 // inherit adds the events of the same subject's earlier erasures, whose deliveries may still be in memory.

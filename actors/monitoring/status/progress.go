@@ -128,6 +128,9 @@ func (f *progressTracker) begin(ctx context.Context, events []*event.Event) (err
 			f.oldest = ev.AcceptedAt
 		}
 		f.noteAccepted(ev.AcceptedAt)
+		if routing.IsChannelUpdate(ev) {
+			continue
+		}
 		for _, match := range f.Registry.Resolve(ev) {
 			d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, ev.AcceptedAt)
 			d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)

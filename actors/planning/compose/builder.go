@@ -223,5 +223,5 @@ func (c *Composer) readPart(ctx context.Context, entry *registry.Entry, d *event
 }
 
 func (c *Composer) newPart(ev *event.Event, match registry.Match) part {
-	return part{event: ev, match: match, statement: c.Weddings.Statement(ev)}
+	return part{event: ev, match: match, statement: c.Weddings.SentStatement(ev)}
 }

@@ -214,6 +214,10 @@ func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n messaging.N
 	case messaging.NoticeWebhook:
 		_, err := d.Publish(ctx, n.Event)
 		return err
+	case messaging.NoticeChannel:
+		n.Event.AcceptedAt = d.Now().UTC()
+		_, err := d.Journal.Append(ctx, n.Event)
+		return err
 	case messaging.NoticeUnreachable:
 		return d.recordUnsent(ctx, w, n, event.ReasonUnreachable)
 	case messaging.NoticeStanding:

@@ -74,6 +74,11 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 	return c.s.Previewer().Patch(w, events, channels)
 }
 
+// PreviewUpdates returns the updates that a new event would cause on the participants' channels, if sees accepts its wedding.
+func (c *Client) PreviewUpdates(ctx context.Context, ev *event.Event, sees func(*wedding.Entry) bool) ([]*event.Event, error) {
+	return c.s.Previewer().Updates(ctx, ev, sees)
+}
+
 // AwaitAccepted returns when the events that the log has now are routed, whichever their channels.
 func (c *Client) AwaitAccepted(ctx context.Context) error {
 	_, last, err := c.s.Journal.Bounds(ctx)

@@ -29,6 +29,7 @@ const (
 	NoticeConflict = "conflict" // see wedding.Conflicts.Alert
 	NoticeStanding = "standing" // see Messenger.ReportStates
 	NoticeWebhook  = "webhook"  // see Messenger.ReadRecords
+	NoticeChannel  = "channel"  // a participant's removal must be published on a channel
 
 	NoticeUnreachable = "unreachable" // news could not be sent to a participant at all
 )
@@ -51,7 +52,7 @@ type Notice struct {
 	Update   *Update         `json:"update,omitempty"`
 
 	Standing *StateChange `json:"standing,omitempty"`
-	Event    *event.Event `json:"event,omitempty"` // for a webhook
+	Event    *event.Event `json:"event,omitempty"` // for a webhook or a channel
 
 	News *event.News `json:"news,omitempty"` // for an update or a reminder, unless it is a repeat
 }

@@ -41,15 +41,11 @@ func (ms *Messenger) TellRemoved(dir reach.Directory, earlier []team.Participant
 
 // removalOf returns the update that cancels a participant's booking.
 func removalOf(p *team.Participant) *Update {
-	u := &Update{
+	return &Update{
 		Occasion: event.Removal,
-		Facts:    []string{facts.BookingPrefix + p.PersonKey()},
+		Facts:    []string{p.MainBooking()},
 		Removed:  &team.Participant{ID: p.ID, Owner: p.Owner, Channels: p.Channels},
 	}
-	if len(p.Bookings) > 0 {
-		u.Facts = p.Bookings[:1]
-	}
-	return u
 }
 
 // owesRemoval reports whether one of a participant's methods must be told of the removal.

@@ -23,7 +23,6 @@ type Update struct {
 	Removed  *team.Participant `json:"removed,omitempty"` // for a removal
 	Job      *DuplicateJob     `json:"job,omitempty"`     // for a removal from only a duplicate
 	Bulk     bool              `json:"bulk,omitempty"`    // an import or a system's new URL has caused it
-	Unheard  bool              `json:"unheard,omitempty"` // set only by earlier releases
 }
 
 // BringUpToDate adds a notice for each address and system of a participant that differs from the wedding. It returns

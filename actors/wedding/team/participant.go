@@ -64,6 +64,14 @@ func (p *Participant) hasKey(key string) bool {
 	return strings.Contains(key, p.Owner[facts.SupplierVar]) && p.PersonKey() == key
 }
 
+// MainBooking returns the name of the booking that the participant's removal cancels.
+func (p *Participant) MainBooking() string {
+	if len(p.Bookings) > 0 {
+		return p.Bookings[0]
+	}
+	return facts.BookingPrefix + p.PersonKey()
+}
+
 // RemovedRowID returns the ID of a participant's row after a removal. The participant's own ID may pass to a replacement.
 func (p *Participant) RemovedRowID() string { return "removed." + facts.Hash(p.PersonKey()) }
 

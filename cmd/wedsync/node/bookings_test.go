@@ -168,9 +168,7 @@ func TestAnotherChannelDoesNotReplaceASuppliersDashboard(t *testing.T) {
 			a.awaitMail("18@", "Orangery")
 			a.awaitMail("17@", "Orangery")
 			a.wantRowTexts("w1", "photos", `"state":"delivered"`, "17@studio.test")
-			if got := a.events("supplier:dashboard:19"); len(got) > 0 {
-				t.Errorf("the unused dashboard has %d events", len(got))
-			}
+			a.dashboardOf("19").wantNext(introductionTypes, "!Orangery") // it has been unused since
 		})
 	}
 }

@@ -103,12 +103,13 @@ func TestASuppliersChangeIsAProposalOnEveryPath(t *testing.T) {
 	a := openAgency(t, func(c *node.Config) {
 		c.Weddings.FactOwners = node.FactOwnersConfig{GuestCount: "anyone", Room: "anyone"}
 	})
+	const booked = 3 // the couple's event, and the two suppliers' introductions
 	a.eachSupplierChange(func(id string, c supplierChange) {
-		if w := a.awaitConflict(id, "disputed", c); w.value(c.fact) != c.previous || len(a.published(id)) != 1 {
+		if w := a.awaitConflict(id, "disputed", c); w.value(c.fact) != c.previous || len(a.published(id)) != booked {
 			t.Errorf("%s: the wedding is %s, after %v", id, w.text, a.published(id))
 		}
 		w := a.call("POST /api/weddings/"+id+"/conflicts/"+c.fact+"/accept", "")
-		if w.value(c.fact) != c.value || len(w.Conflicts) > 0 || len(a.published(id)) != 4 {
+		if w.value(c.fact) != c.value || len(w.Conflicts) > 0 || len(a.published(id)) != booked+3 {
 			t.Errorf("%s: accepted %s, with %v", id, w.text, a.published(id))
 		}
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/op"
@@ -49,6 +50,9 @@ func (svc *Service) previewIntegration(ctx context.Context, in *PreviewInput) (*
 	if p.Sends && writesMessages(e) {
 		p.Detail = cmp.Or(p.Detail, svc.messageFailure(ev, p.Payload))
 	}
+	if err == nil && p.Reason == routing.ReasonNoMapping {
+		err = svc.previewUpdate(ctx, ev, &p)
+	}
 	if _, unknown := svc.cfg.Mappings.Visible(ctx, p.Mapping); unknown != nil {
 		p.Mapping = "" // the caller cannot access this mapping
 	}
@@ -78,6 +82,24 @@ func (svc *Service) messageFailure(ev *event.Event, mapped json.RawMessage) stri
 		return "the default wording replaces " + err.Error()
 	}
 	return ""
+}
+
+// previewUpdate replaces the preview of an event that is not routed to an integration, if an update would bring its change there.
+func (svc *Service) previewUpdate(ctx context.Context, ev *event.Event, p *routing.Preview) error {
+	caller := op.CallerOf(ctx).Caller
+	updates, err := svc.cfg.Weddings.PreviewUpdates(ctx, ev, func(e *wedding.Entry) bool { return visible.SeesWedding(caller, e) })
+	for _, update := range updates {
+		if visible.ReachChannel(caller, update.Channel) != nil {
+			continue
+		}
+		found, err := svc.cfg.Engine.Preview(update, p.Integration)
+		if found.Sends || err != nil {
+			found.Detail = cmp.Or(found.Detail, "the change follows about two seconds later, as an update on "+update.Channel)
+			*p = found
+			return err
+		}
+	}
+	return err
 }
 
 // hideAccount removes the settings of a shared account from a preview. The message of an email remains, because its

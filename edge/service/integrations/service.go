@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/planning/mailbox"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -27,6 +28,7 @@ type Config struct {
 	Contacts   *contacts.Service
 	EventTypes *eventtypes.Catalogue
 	Mappings   *mappings.Service
+	Weddings   *weddings.Client
 	Settings   *settings.Service
 	Engine     Engine
 	Log        Log
