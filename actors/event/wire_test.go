@@ -64,7 +64,7 @@ func sampleEvent() event.Event {
 		Payload: json.RawMessage(`{"coupleId":"7"}`), OccurredAt: accepted.Add(-time.Second), AcceptedAt: accepted,
 		Source: "client:anna", Client: "5e1d", CorrelationID: "c1", TraceParent: "00-a-b-01", WeddingID: "7",
 		Via: []string{"dashboards"}, Seq: 99, Author: map[string]string{"supplierId": "42"}, Origin: sampleOrigin(), Sender: "s1", Copies: 2, Undated: true, Intent: sampleOrigin().Intent,
-		Waited: event.Duration(2 * time.Second), Bulk: true, Heavy: true,
+		Waited: event.Duration(2 * time.Second), Bulk: true, Heavy: true, Originals: event.Originals{"f1": []byte(`{"a":"b"}`)},
 	}
 }
 
@@ -126,7 +126,7 @@ const (
 	eventJSON = `{"v":1,"id":"ev1","channel":"supplier:dashboard:42","type":"timeline.updated",` +
 		`"payload":{"coupleId":"7"},"occurredAt":"2026-06-20T12:59:59.123456789Z","acceptedAt":"2026-06-20T13:00:00.123456789Z",` +
 		`"source":"client:anna","client":"5e1d","correlationId":"c1","traceparent":"00-a-b-01","weddingId":"7",` +
-		`"via":["dashboards"],"author":{"supplierId":"42"},"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"submission":"s","approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true,"changedBy":"outbox","declared":true,"aside":true,"problems":{"start":"unreadable"}}},"sender":"s1","copies":2,"undated":true,"intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"submission":"s","approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true,"changedBy":"outbox","declared":true,"aside":true,"problems":{"start":"unreadable"}},"waited":"2s","bulk":true,"heavy":true}`
+		`"via":["dashboards"],"author":{"supplierId":"42"},"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"submission":"s","approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true,"changedBy":"outbox","declared":true,"aside":true,"problems":{"start":"unreadable"}}},"sender":"s1","copies":2,"undated":true,"intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"submission":"s","approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true,"changedBy":"outbox","declared":true,"aside":true,"problems":{"start":"unreadable"}},"waited":"2s","bulk":true,"heavy":true,"originals":{"f1":{"a":"b"}}}`
 	deliveryJSON = `{"v":1,"id":"dlv_1","kind":"event","eventId":"ev1","eventSeq":99,"eventType":"timeline.updated",` +
 		`"channel":"supplier:dashboard:42","integration":"studiocloud-42","vendor":"studiocloud","category":"photography-crm",` +
 		`"weddingId":"7","recordKey":"wedding:7","agency":"rose","correlationId":"c1","traceparent":"00-a-b-01","recipient":"+33612345678","vars":{"supplierId":"42"},"mapping":"m1","basis":5,"acceptedAt":"2026-06-20T13:00:00.123456789Z",` +
@@ -157,7 +157,7 @@ const (
 		`"disabled":true,"paused":{"reason":"r","by":"admin:ops","at":"2026-06-20T13:00:00.123456789Z"},"resumed":"2026-06-20T13:00:00.125456789Z","created":"2026-06-20T13:00:00.123456789Z",` +
 		`"handedOver":"2026-06-20T13:00:00.125456789Z","secretsFor":["https://old.example.com"],"oldSecretsEnd":"2026-06-20T13:00:00.125456789Z"}`
 	mappingJSON = `{"v":1,"id":"m1","name":"n","pattern":"supplier:dashboard:{supplierId}","types":["timeline.updated"],` +
-		`"targets":[{"category":"photography-crm"},{"integration":"slack-1","types":["timeline.updated"],"recipients":["#weddings"],"quietHours":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"digest":{"window":"15m0s"},"critical":["wedding.cancelled"]}],"when":"true","fields":{"notes":"1"},"shared":true,"chargedTo":"supplierId=42"}`
+		`"targets":[{"category":"photography-crm"},{"integration":"slack-1","types":["timeline.updated"],"recipients":["#weddings"],"quietHours":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"digest":{"window":"15m0s"},"critical":["wedding.cancelled"]}],"offered":["menu.chosen"],"when":"true","fields":{"notes":"1"},"shared":true,"chargedTo":"supplierId=42"}`
 	healthJSON = `{"integration":"slack-1","vendor":"slack","state":"open","reason":"r","lastError":"e",` +
 		`"lastErrorAt":"2026-06-20T13:00:00.123456789Z","successRate":0.5,"waiting":1,"parked":2,"queued":5,"inFlight":3,"held":4,"heldUntil":"2026-06-20T13:00:00.123456789Z",` +
 		`"nextProbe":"2026-06-20T13:00:00.123456789Z",` +
@@ -197,7 +197,7 @@ func TestWireFormat(t *testing.T) {
 				Integration: "slack-1", Types: []string{"timeline.updated"}, Recipients: []string{"#weddings"},
 				QuietHours: &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "Europe/Paris"}, Digest: &event.Digest{Window: event.Duration(15 * time.Minute)}, Critical: []string{"wedding.cancelled"},
 			}},
-			When: "true", Fields: map[string]string{"notes": "1"}, Shared: true, ChargedTo: "supplierId=42",
+			Offered: []string{"menu.chosen"}, When: "true", Fields: map[string]string{"notes": "1"}, Shared: true, ChargedTo: "supplierId=42",
 		},
 		healthJSON: event.Health{
 			Integration: "slack-1", Vendor: "slack", State: event.Open, Reason: "r", LastError: "e", LastErrorAt: accepted,

@@ -40,6 +40,7 @@ func newInstallation(t *testing.T) *installation {
 		return keeper.Result{}, keeper.ErrNoActor
 	}
 	in.Weddings, in.Contacts = s, contacts.New(s.Registry, nil)
+	in.OfferedTypes = func() []string { return nil }
 	in.ImportCalendars = func(context.Context) (bool, error) {
 		in.imports++
 		return false, nil

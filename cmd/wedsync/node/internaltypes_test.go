@@ -16,6 +16,10 @@ func TestAnInternalTypeReachesNoSupplier(t *testing.T) {
 	backend := product.endpoint("backend", "supplier:dashboard:kim", "", `,"types":["risk.flagged"]`)
 
 	product.emit("supplier:dashboard:kim", "risk.flagged", 0, `"weddingId":"w1","text":"Secret"`)
+	product.call("PUT /api/mappings/forms", `{"pattern":"form:*","targets":[{"participants":true}]}`)
+	product.emit("form:1", "risk.flagged", 0, `"weddingId":"w1","text":"Forwarded"`)
+	product.emit("form:1", "cake.ordered", 0, `"weddingId":"w1","text":"Lemon"`)
+	wantWords(t, "her channel", product.get("channels/supplier:dashboard:kim/history").text, "Lemon", "!Forwarded")
 	product.emit("supplier:dashboard:kim", "menu.chosen", 0, `"weddingId":"w1","text":"Fish"`)
 	product.awaitMail("kim@cakes.test", "Fish")
 	wantWords(t, "the backend's first event", backend(), "Secret")
