@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // Erase removes a couple's or a person's data from the log: the events that mention them, the pending deliveries
@@ -84,7 +85,7 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 // replay newer first.
 func Supersedes(newer, older *event.DeadLetter) bool {
 	a, b := &newer.Delivery, &older.Delivery
-	if a.Integration != b.Integration || a.Recipient != b.Recipient || len(b.Digest) > 1 {
+	if a.Integration != b.Integration || a.Recipient != b.Recipient || len(b.Digest) > 1 || older.Incoming != nil {
 		return false
 	}
 	return tracking.Supersedes(&newer.Event, &older.Event)
@@ -193,6 +194,15 @@ func (s *System) TestMailbox(ctx context.Context, id string) (mailbox.RoundTrip,
 // be repeated. A forged or outdated answer has no effect and is not an error.
 func (s *System) HandleSignal(ctx context.Context, integration string, signal *contract.Signal) error {
 	return s.replies.Handle(ctx, integration, signal)
+}
+
+// KeepWebhook stores an incoming webhook as a dead letter, within its owner's share. It fails while a node runs that would take the
+// letter for a failed delivery.
+func (s *System) KeepWebhook(ctx context.Context, l *event.DeadLetter) error {
+	if err := s.cfg.Registry.Upgrade().Require(upgrade.After475938d1, "keeping a webhook"); err != nil {
+		return err
+	}
+	return s.shares.AddDeadLetter(ctx, l)
 }
 
 // DecodeWebhook decodes an integration's verified webhook, and withholds the echoes of what wedsync has written to its system.

@@ -16,7 +16,7 @@ import (
 type Delivery struct {
 	V             int               `json:"v"`
 	ID            string            `json:"id"`             // see DeliveryID; the receiver's idempotency key
-	Kind          string            `json:"kind,omitempty"` // event, update, reminder, removal, correction or profile; earlier releases store none
+	Kind          string            `json:"kind,omitempty"` // event, update, reminder, removal, correction, profile or incoming; earlier releases store none
 	EventID       string            `json:"eventId"`
 	EventSeq      uint64            `json:"eventSeq"`
 	EventType     string            `json:"eventType"`
@@ -139,6 +139,8 @@ const (
 	ReasonExpression    = "expression_failed"  // a mapping expression failed for the event
 	ReasonPanic         = "adapter_panic"      // the adapter panicked
 	ReasonUnsupported   = "unsupported_type"   // skipped: the vendor does not support the event type
+	ReasonReceiveOnly   = "receive_only"       // skipped: the integration has no URL
+	ReasonUnknownName   = "unknown_name"       // an incoming webhook had a type or a field that was not read
 	ReasonEcho          = "own_event"          // skipped: the event came from the same integration
 	ReasonLoop          = "loop"               // skipped: an earlier delivery to the same integration caused the event
 	ReasonHops          = "hop_limit"          // skipped: the chain of deliveries that caused the event is too long
@@ -187,7 +189,8 @@ type Result struct {
 	Attempts   int       `json:"attempts"`
 }
 
-// DeadLetter is a delivery that failed permanently, with the data needed to diagnose and replay it.
+// DeadLetter is a delivery that failed permanently, or an incoming webhook that could not be used, with the data needed to
+// diagnose and replay it.
 type DeadLetter struct {
 	V        int       `json:"v"`
 	Delivery Delivery  `json:"delivery"` // Body is the last body that was sent
@@ -197,6 +200,22 @@ type DeadLetter struct {
 	Reason   string    `json:"reason"`
 	Detail   string    `json:"detail,omitempty"`
 	DiedAt   time.Time `json:"diedAt"`
+	// Incoming is set for an incoming webhook. Delivery then has the integration that sent it, and its body.
+	Incoming *IncomingWebhook `json:"incoming,omitempty"`
+}
+
+// HasUnknownName reports whether the letter is a webhook whose only fault is an unknown name. Such a letter raises no alarm.
+func (l *DeadLetter) HasUnknownName() bool { return l.Incoming != nil && l.Reason == ReasonUnknownName }
+
+// IncomingWebhook has what is needed, apart from the body, to decode a verified webhook again.
+type IncomingWebhook struct {
+	ID           string            `json:"id,omitempty"`                // the sender's ID of the webhook
+	URL          string            `json:"url,omitempty"`               // without the scheme
+	Header       map[string]string `json:"header,omitempty"`            // only the headers that are needed for decoding
+	ChannelEvent bool              `json:"channelEvent,omitempty"`      // it was sent to the vendor-neutral route
+	Repeat       bool              `json:"repeat,omitempty"`            // earlier webhooks had all of its unknown names
+	Raw          []byte            `json:"raw,omitempty" hidden:"true"` // the exact body, if Delivery.Body differs from it
+	Published    []string          `json:"published,omitempty"`         // for each message, a hash of it if it was published, or ""
 }
 
 // QueueEntry is a pending delivery and its position in the log.

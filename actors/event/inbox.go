@@ -10,6 +10,17 @@ type Inbox struct {
 	TakenAt time.Time `json:"takenAt,omitzero"`  // when the last webhook was accepted, accurate to a few seconds
 	Taken   string    `json:"taken,omitempty"`   // type of that webhook's first event
 	Refused []Refusal `json:"refused,omitempty"` // the latest rejection for each code, newest first
+	// Since is when the first webhook arrived, or the first after eight days without any.
+	Since   time.Time     `json:"since,omitzero"`
+	Unknown []UnknownName `json:"unknown,omitempty"` // oldest first
+}
+
+// UnknownName is a type or a field of an integration's webhooks that was not read.
+type UnknownName struct {
+	Name    string    `json:"name"` // such as "type event.updated" or "field data.headcount"
+	FirstAt time.Time `json:"firstAt"`
+	LastAt  time.Time `json:"lastAt"` // accurate to an hour
+	Kept    int       `json:"kept"`   // the number of its webhooks that became dead letters
 }
 
 // Refusal describes a rejected webhook.
@@ -26,6 +37,41 @@ const (
 	maxRefusalText  = 300
 	refusalLifetime = 24 * time.Hour
 )
+
+// A name that appears soon after an integration's first webhook is probably one that the vendor always sends, so only samples
+// of its webhooks are kept. A later name may be the result of a renaming, and all its webhooks may have to be replayed.
+const (
+	learningPeriod  = 24 * time.Hour
+	keptSamples     = 50
+	keptOfNewName   = 1000
+	keptPeriod      = 7 * 24 * time.Hour // after a name's first webhook
+	maxUnknownNames = 200
+	unknownLifetime = 30 * 24 * time.Hour // after a name's last webhook
+)
+
+// NoteUnknown records the unknown names of a webhook, and reports whether to keep that webhook, and whether it is the first with one of them.
+func (b *Inbox) NoteUnknown(names []string, now time.Time) (keep, first bool) {
+	b.Unknown = slices.DeleteFunc(b.Unknown, func(u UnknownName) bool { return now.Sub(u.LastAt) > unknownLifetime })
+	for _, name := range names {
+		at := slices.IndexFunc(b.Unknown, func(u UnknownName) bool { return u.Name == name })
+		if at < 0 {
+			if at = len(b.Unknown); at >= maxUnknownNames {
+				continue
+			}
+			b.Unknown, first = append(b.Unknown, UnknownName{Name: name, FirstAt: now}), true
+		}
+		u, limit := &b.Unknown[at], keptOfNewName
+		if u.FirstAt.Sub(b.Since) < learningPeriod {
+			limit = keptSamples
+		}
+		u.LastAt = now
+		if u.Kept < limit && now.Sub(u.FirstAt) < keptPeriod {
+			u.Kept++
+			keep = true
+		}
+	}
+	return keep, first
+}
 
 // Refuse records a rejected webhook.
 func (b *Inbox) Refuse(r Refusal) {

@@ -24,6 +24,7 @@ type Entry struct {
 	Integration     event.Integration
 	Revision        uint64 // revision of the configuration; equals Integration.Revision
 	SecretsRevision uint64 // revision of the secrets; 0 if there are none
+	ReceivesOnly    bool   // see contract.ReceivesOnly
 
 	connect func() (contract.Connection, error)
 	secrets func() (event.Secrets, error)
@@ -50,6 +51,17 @@ func (e *Entry) Check(settings json.RawMessage, values map[string]event.Secret) 
 	in.Settings = settings
 	_, err := e.connectWith(e.complete(in), values)
 	return err
+}
+
+// ConnectionWith returns the connection that the integration would have if one setting were replaced. It stores nothing.
+func (e *Entry) ConnectionWith(name, value string) (contract.Connection, error) {
+	in := e.complete(e.Copy())
+	var stored map[string]json.RawMessage
+	_ = json.Unmarshal(in.Settings, &stored) // they were validated when they were stored
+	text, _ := json.Marshal(value)
+	collect.Put(&stored, name, text)
+	in.Settings, _ = json.Marshal(stored)
+	return e.connectWith(in, nil)
 }
 
 // connectWith connects a version of the integration that has its account's settings, with values added to its current secrets.
@@ -140,8 +152,9 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 func (x *index) newEntry(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := &Entry{
 		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision, index: x,
-		readdressed: len(in.SecretsFor) > 0,
-		audience:    shorthash.Number(groupKey(in.Category, in.Owner), in.ChargedTo),
+		ReceivesOnly: contract.ReceivesOnly(&in),
+		readdressed:  len(in.SecretsFor) > 0,
+		audience:     shorthash.Number(groupKey(in.Category, in.Owner), in.ChargedTo),
 		secrets: func() (event.Secrets, error) {
 			secrets, err := x.config.Sealer.Open(in.ID, sealed)
 			return withoutRetired(secrets), err

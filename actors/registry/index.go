@@ -385,7 +385,9 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 				}
 			}
 			for _, s := range x.groups[string(key)] {
-				add(x.open(s), i)
+				if e := x.open(s); e != nil && !e.ReceivesOnly {
+					add(e, i)
+				}
 			}
 		}
 	}

@@ -57,7 +57,7 @@ func (r *Registry) check(in *event.Integration) error {
 	if in.Category, err = categoryOf(a.Describe(), in.Category); err != nil {
 		return err
 	}
-	if err := checkIntegration(*in); err != nil {
+	if err := cmp.Or(checkIntegration(*in), r.checkUpgraded(in)); err != nil {
 		return err
 	}
 	was := r.Secrets.snapshot(in.ID)

@@ -242,7 +242,7 @@ func (o *Owners) CapturedByOwner(channel string) bool {
 const supplierVar = "supplierId"
 
 // Unreachable returns an error for each target of m that can never receive an event, because the mapping's
-// channels belong to a different owner, or because no integration has the target's custom category.
+// channels belong to a different owner, because it only receives, or because no integration has the target's custom category.
 func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 	for i, t := range m.Targets {
 		add := func(field, format string, args ...any) {
@@ -252,7 +252,9 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 			add(".category", "no integration has the category %s, so nothing is sent to this target; check the spelling, or give a webhook integration that category", t.Category)
 		}
 		e, ok := r.Lookup(t.Integration)
-		if ok && event.IsPlannerChannel(m.Pattern) && !event.MayPlan(e.Integration.Owner, m.Pattern) {
+		if ok && e.ReceivesOnly {
+			add("", "%s has no url, so it only receives webhooks and nothing is sent to this target; set its url, or remove the target", t.Integration)
+		} else if ok && event.IsPlannerChannel(m.Pattern) && !event.MayPlan(e.Integration.Owner, m.Pattern) {
 			add("", "%s receives no events from these channels: they are for the planner only. Choose an integration without an owner", t.Integration)
 		} else if reason := r.Owners.foreignTarget(m.Pattern, t); reason != "" && !m.Shared {
 			add("", "%s receives no events from these channels: %s. Choose an integration of that owner, or set shared if several owners share the channel",

@@ -1,6 +1,12 @@
 package registry
 
-import "github.com/wedsync/wedsync/cluster/upgrade"
+import (
+	"encoding/json"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+)
 
 // Upgrade returns the gate for features that every node must understand. r may be nil.
 func (r *Registry) Upgrade() *upgrade.Gate {
@@ -8,4 +14,17 @@ func (r *Registry) Upgrade() *upgrade.Gate {
 		return nil
 	}
 	return r.config.Upgrade
+}
+
+// checkUpgraded refuses an integration whose webhooks an earlier release would reject, while such a node runs.
+func (r *Registry) checkUpgraded(in *event.Integration) error {
+	var settings struct{ Incoming json.RawMessage }
+	_ = json.Unmarshal(in.Settings, &settings) // the adapter reports invalid settings
+	switch {
+	case settings.Incoming != nil:
+		return r.Upgrade().Require(upgrade.After475938d1, "the setting incoming")
+	case contract.ReceivesOnly(in):
+		return r.Upgrade().Require(upgrade.After475938d1, "an integration without a URL")
+	}
+	return nil
 }

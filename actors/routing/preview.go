@@ -124,6 +124,8 @@ func describeSkip(skipped string, match registry.Match) string {
 	switch skipped {
 	case event.ReasonDisabled:
 		return "the integration is disabled"
+	case event.ReasonReceiveOnly:
+		return "the integration has no url, so it only receives webhooks"
 	case event.ReasonEcho:
 		return "the event came from this integration"
 	case event.ReasonOther:

@@ -121,6 +121,8 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 		return event.ReasonDisabled
 	case ev.Source == event.WebhookSource+in.ID, ev.Origin != nil && ev.Origin.Source == event.WebhookSource+in.ID:
 		return event.ReasonEcho // sending the event back could make the vendor report it again
+	case match.Entry.ReceivesOnly:
+		return event.ReasonReceiveOnly
 	case slices.Contains(ev.Via, in.ID):
 		return event.ReasonLoop
 	case len(ev.Via) > r.MaxHops:

@@ -93,6 +93,7 @@ func routeCases(dead, revision uint64, address, key, person string) map[string]r
 		"POST /admin/dead-letters/plan":          {path: "/admin/dead-letters/plan", form: formOf("all", "1")},
 		"POST /admin/dead-letters/replay":        later(1, routeCase{path: "/admin/dead-letters/replay", form: formOf("seq", fmt.Sprint(dead+1))}),
 		"POST /admin/dead-letters/discard":       later(1, routeCase{path: "/admin/dead-letters/discard", form: formOf("seq", fmt.Sprint(dead+2))}),
+		"POST /admin/dead-letters/{seq}/preview": letter("/preview"),
 		"POST /admin/dead-letters/{seq}/replay":  later(1, letter("/replay")),
 		"POST /admin/dead-letters/{seq}/discard": later(1, routeCase{path: "/admin/dead-letters/%s/discard", alpha: fmt.Sprint(dead + 3), nothing: "999", form: formOf()}),
 

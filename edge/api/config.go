@@ -53,6 +53,7 @@ type Config struct {
 	Incidents  *incidents.Finder
 	Log        Log
 	Engine     Engine
+	Webhooks   deliveries.Webhooks
 	Outbox     mirror.Outbox // zero if the node reads no outbox
 
 	Portal  PortalConfig

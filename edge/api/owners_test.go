@@ -137,6 +137,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"list-dead-letters":   {path: "/api/dead-letters"},
 		"get-dead-letter":     letter,
 		"replay-dead-letter":  replay,
+		"preview-dead-letter": {path: letter.path + "/preview", body: `{}`, alpha: letter.alpha, nothing: letter.nothing, own: 422}, // it is no incoming webhook
 		"discard-dead-letter": gone(letter),
 		"replay-dead-letters": {path: "/api/dead-letters/replay", body: `{"dryRun":true}`, own: 202, lists: true},
 

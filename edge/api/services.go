@@ -119,7 +119,7 @@ func (s *Services) addWeddings(set *op.Set, c Config) {
 
 func (s *Services) addOperations(set *op.Set, c Config) {
 	s.Deliveries = deliveries.New(set, deliveries.Config{
-		Registry: c.Registry, Weddings: c.Weddings, Incidents: c.Incidents, Engine: c.Engine, Log: c.Log,
+		Registry: c.Registry, Weddings: c.Weddings, Incidents: c.Incidents, Engine: c.Engine, Log: c.Log, Webhooks: c.Webhooks,
 		Analytics: func() deliveries.Analytics { return c.Analytics() }, AnalyticsStarts: c.AnalyticsStarts,
 		Audit: s.Audit, Now: c.Now, Logger: c.Logger,
 	})

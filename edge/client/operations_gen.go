@@ -275,6 +275,9 @@ type Backfilled struct {
 	Sent  int       `json:"sent"`
 	Since time.Time `json:"since"`
 
+	// Start The real start of the period. It is later than since if the log has no events that old.
+	Start time.Time `json:"start"`
+
 	// Superseded Number of deliveries skipped because the recipient already has newer values of everything in them.
 	Superseded int       `json:"superseded"`
 	Until      time.Time `json:"until"`
@@ -602,14 +605,15 @@ type DataOf struct {
 
 // DeadLetter defines model for DeadLetter.
 type DeadLetter struct {
-	Attempts []Attempt      `json:"attempts"`
-	Delivery StoredDelivery `json:"delivery"`
-	Detail   string         `json:"detail,omitzero"`
-	DiedAt   time.Time      `json:"diedAt"`
-	Event    StoredEvent    `json:"event"`
-	EventSeq uint64         `json:"eventSeq"`
-	Reason   string         `json:"reason"`
-	V        int            `json:"v"`
+	Attempts []Attempt        `json:"attempts"`
+	Delivery StoredDelivery   `json:"delivery"`
+	Detail   string           `json:"detail,omitzero"`
+	DiedAt   time.Time        `json:"diedAt"`
+	Event    StoredEvent      `json:"event"`
+	EventSeq uint64           `json:"eventSeq"`
+	Incoming *IncomingWebhook `json:"incoming,omitzero"`
+	Reason   string           `json:"reason"`
+	V        int              `json:"v"`
 }
 
 // StoredDelivery defines model for Delivery.
@@ -1280,9 +1284,11 @@ type ImportedRow struct {
 
 // Inbox defines model for Inbox.
 type Inbox struct {
-	Refused []Refusal `json:"refused,omitzero"`
-	Taken   string    `json:"taken,omitzero"`
-	TakenAt time.Time `json:"takenAt,omitzero"`
+	Refused []Refusal     `json:"refused,omitzero"`
+	Since   time.Time     `json:"since,omitzero"`
+	Taken   string        `json:"taken,omitzero"`
+	TakenAt time.Time     `json:"takenAt,omitzero"`
+	Unknown []UnknownName `json:"unknown,omitzero"`
 }
 
 // Incident defines model for Incident.
@@ -1353,6 +1359,16 @@ type IncidentBacklog struct {
 
 	// Remedy What to raise or change.
 	Remedy string `json:"remedy"`
+}
+
+// IncomingWebhook defines model for IncomingWebhook.
+type IncomingWebhook struct {
+	ChannelEvent bool              `json:"channelEvent,omitzero"`
+	Header       map[string]string `json:"header,omitzero"`
+	ID           string            `json:"id,omitzero"`
+	Published    []string          `json:"published,omitzero"`
+	Repeat       bool              `json:"repeat,omitzero"`
+	URL          string            `json:"url,omitzero"`
 }
 
 // Integration defines model for Integration.
@@ -2804,6 +2820,9 @@ type Replayed struct {
 	// Delivery The delivery id, which a replay does not change.
 	Delivery string `json:"delivery"`
 
+	// Published True if the dead letter was an incoming webhook, whose events are now in the log.
+	Published bool `json:"published,omitzero"`
+
 	// Replay How many times the delivery has been replayed.
 	Replay int `json:"replay"`
 
@@ -3235,6 +3254,12 @@ type Traced struct {
 	Waiting *WaitingDelivery `json:"waiting,omitzero"`
 }
 
+// TriedSettings defines model for TriedSettings.
+type TriedSettings struct {
+	// Incoming An expression to try in place of the integration's setting incoming.
+	Incoming string `json:"incoming,omitzero"`
+}
+
 // Twin is another wedding that may be the same one, entered twice.
 type Twin struct {
 	Cancelled bool   `json:"cancelled,omitzero"`
@@ -3280,6 +3305,14 @@ type EventType struct {
 
 	// Title A display name.
 	Title string `json:"title,omitzero"`
+}
+
+// UnknownName defines model for UnknownName.
+type UnknownName struct {
+	FirstAt time.Time `json:"firstAt"`
+	Kept    int       `json:"kept"`
+	LastAt  time.Time `json:"lastAt"`
+	Name    string    `json:"name"`
 }
 
 // Unreviewed defines model for Unreviewed.
@@ -3353,6 +3386,28 @@ type WaitingDelivery struct {
 	// WeddingDay The wedding's start: a date, or a time with its UTC offset.
 	WeddingDay string `json:"weddingDay,omitzero"`
 	WeddingID  string `json:"weddingId,omitzero"`
+}
+
+// WebhookEvent defines model for WebhookEvent.
+type WebhookEvent struct {
+	Channel    string    `json:"channel"`
+	OccurredAt time.Time `json:"occurredAt"`
+	Payload    any       `json:"payload"`
+	Type       string    `json:"type"`
+}
+
+// WebhookPreview defines model for WebhookPreview.
+type WebhookPreview struct {
+	Events []WebhookEvent `json:"events"`
+
+	// Problems Why the webhook, or a part of it, would not be published.
+	Problems []string `json:"problems,omitzero"`
+
+	// Unchanged True if the webhook would be ignored, or has already published the same events.
+	Unchanged bool `json:"unchanged,omitzero"`
+
+	// Unknown The types and fields that would not be read.
+	Unknown []string `json:"unknown,omitzero"`
 }
 
 // Answer is a person's response to a wedding's facts.
@@ -5486,7 +5541,7 @@ func (o Operations) ChangeContact(ctx context.Context, id string, body ContactCh
 
 // ListDeadLetters calls GET /api/dead-letters.
 //
-// List dead letters, oldest first. Request bodies and event payloads are omitted. Get a single dead letter to see them.
+// List dead letters, oldest first. Request bodies and event payloads are omitted. Get a single dead letter to see them. Of the incoming webhooks with the reason unknown_name, only the first with each name is listed, unless you filter by integration or by reason.
 func (o Operations) ListDeadLetters(ctx context.Context, params *ListDeadLettersParams) (result BuriedLetters, err error) {
 	r := request{method: "GET", route: "/api/dead-letters", params: params}
 	err = o.perform(ctx, r, &result)
@@ -5495,7 +5550,7 @@ func (o Operations) ListDeadLetters(ctx context.Context, params *ListDeadLetters
 
 // ReplayDeadLetters calls POST /api/dead-letters/replay.
 //
-// Replay multiple dead letters, oldest first. Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem.
+// Replay multiple dead letters, oldest first. Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem. An incoming webhook is published with its original time. One with the reason unknown_name is left out unless the integration now reads more of it.
 func (o Operations) ReplayDeadLetters(ctx context.Context, body ReplayManyInputBody, params *ReplayDeadLettersParams) (result ReplayedMany, err error) {
 	r := request{method: "POST", route: "/api/dead-letters/replay", params: params, body: body}
 	err = o.perform(ctx, r, &result)
@@ -5518,6 +5573,18 @@ type GetDeadLetterParams struct{}
 // Get a dead letter with its event, request body and attempts. The integration's secrets are masked. On the planner's channels, the payload and the body require the scope weddings:read.
 func (o Operations) GetDeadLetter(ctx context.Context, seq uint64, params *GetDeadLetterParams) (result BuriedLetter, err error) {
 	r := request{method: "GET", route: "/api/dead-letters/{seq}", params: params, ids: []any{seq}}
+	err = o.perform(ctx, r, &result)
+	return result, err
+}
+
+// PreviewDeadLetterParams defines parameters for PreviewDeadLetter.
+type PreviewDeadLetterParams struct{}
+
+// PreviewDeadLetter calls POST /api/dead-letters/{seq}/preview.
+//
+// Preview the events that the replay of an incoming webhook would publish. Nothing is published or stored.
+func (o Operations) PreviewDeadLetter(ctx context.Context, seq uint64, body TriedSettings, params *PreviewDeadLetterParams) (result WebhookPreview, err error) {
+	r := request{method: "POST", route: "/api/dead-letters/{seq}/preview", params: params, ids: []any{seq}, body: body}
 	err = o.perform(ctx, r, &result)
 	return result, err
 }

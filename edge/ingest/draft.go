@@ -70,4 +70,6 @@ type Receipt struct {
 	Duplicate bool `json:"duplicate,omitempty"`
 	// Warning is the result of [Guard.Check]. A broadcast has it in its Outcome instead.
 	Warning string `json:"-"`
+	// Unusable has the facts, separated by spaces, that an unattended draft should have changed, but could not.
+	Unusable string `json:"-"`
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -107,13 +109,17 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 		return Receipt{}, rej
 	}
 	ev.UniqueID = d.choosesID()
+	var unusable string
+	if problems := ev.OwnIntent().Problems; len(problems) > 0 {
+		unusable = strings.Join(slices.Sorted(maps.Keys(problems)), " ")
+	}
 	start := time.Now()
 	done, err := in.cfg.Log.Append(ctx, ev)
 	if err != nil {
 		return Receipt{}, appendFailed(ctx, ev, err)
 	}
 	in.metrics.appended(time.Since(start), done.Duplicate)
-	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate, Warning: warning}, nil
+	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate, Warning: warning, Unusable: unusable}, nil
 }
 
 // checkReserved rejects events on system channels unless they come from the system. It also rejects the system's types,

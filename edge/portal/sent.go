@@ -125,7 +125,7 @@ func (v *visit) sentList(all []integrations.Integration) (list []update, next st
 	if err != nil {
 		return nil, "", err
 	}
-	letters := page.Items
+	letters := slices.DeleteFunc(page.Items, func(l deliveries.BuriedLetter) bool { return l.Letter.Incoming != nil })
 	byDelivery := map[string]*deliveries.BuriedLetter{}
 	for i := range letters {
 		byDelivery[letters[i].Letter.Delivery.ID] = &letters[i]

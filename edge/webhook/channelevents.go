@@ -58,16 +58,27 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 	if err := h.admit(c, in); err != nil {
 		return nil, err
 	}
+	return h.process(ctx, c, &verified{in: in, conn: conn, id: id, window: window, channelEvent: true, parsed: ev, Inbound: contract.Inbound{Body: body}})
+}
+
+// channelMessage decodes a verified channel event.
+func (h *Handler) channelMessage(v *verified) (_ decoded, err error) {
+	ev := v.parsed
+	if ev == nil {
+		if ev, err = decodeChannelEvent(bytes.TrimPrefix(v.Body, byteOrderMark), h.channel); err != nil {
+			return decoded{}, err
+		}
+	}
 	if err := event.CheckChannel(ev.Channel); err == nil { // ingest rejects invalid names
-		if err := mayPublish(in, ev.Channel); err != nil {
-			return nil, err
+		if err := mayPublish(v.in, ev.Channel); err != nil {
+			return decoded{}, err
 		}
 	}
 	m := event.Message{Type: ev.Type, Payload: ev.Payload, OccurredAt: ev.at}
-	if strings.HasPrefix(id, signatureID) { // it is used once, whatever the rest of the body says
-		m.ID = id
+	if strings.HasPrefix(v.id, signatureID) { // it is used once, whatever the rest of the body says
+		m.ID = v.id
 	}
-	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: contract.Reception{Messages: []event.Message{m}}})
+	return decoded{id: v.id, body: v.Body, channel: ev.Channel, Reception: contract.Reception{Messages: []event.Message{m}}}, nil
 }
 
 // signatureID begins the ID of an event that is signed only in its body.

@@ -75,6 +75,11 @@ type Inboxes interface {
 	Change(ctx context.Context, id string, change func(*event.Inbox)) error
 }
 
+// DeadLetters stores the webhooks that could not be used. *actors.System implements it.
+type DeadLetters interface {
+	KeepWebhook(ctx context.Context, l *event.DeadLetter) error
+}
+
 // Auditor accepts audit records and never blocks. *audit.Log implements it.
 type Auditor interface{ Audit(a event.Audit) }
 
@@ -85,11 +90,12 @@ type Config struct {
 	Seen      Seen
 	Auditor   Auditor
 
-	Signals Signals               // acts on answers and opt-outs; if nil, they are ignored
-	Inboxes Inboxes               // records webhook outcomes; optional
-	Peers   Peers                 // shares rate limit counts between nodes; nil on a single node
-	Now     func() time.Time      // default time.Now
-	Metrics prometheus.Registerer // optional
+	Signals     Signals               // acts on answers and opt-outs; if nil, they are ignored
+	Inboxes     Inboxes               // records webhook outcomes; optional
+	DeadLetters DeadLetters           // optional
+	Peers       Peers                 // shares rate limit counts between nodes; nil on a single node
+	Now         func() time.Time      // default time.Now
+	Metrics     prometheus.Registerer // optional
 
 	// Decode, if it is set, decodes a verified webhook in place of its receiver, and withholds the echoes of deliveries.
 	Decode func(context.Context, *event.Integration, contract.Receiver, *contract.Inbound) (contract.Reception, error)

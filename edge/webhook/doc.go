@@ -14,6 +14,9 @@
 //  5. Drop duplicates, and act on answers and opt-outs (signals.go).
 //  6. Sanitize and append the events (package ingest), and respond with 202. A type that the adapter ignores gets 200.
 //
+// A verified webhook that is refused, or has a type or a field that is not read, becomes a dead letter (keep.go). Its replay
+// repeats steps 4 to 6 (replay.go).
+//
 // Until the signature is verified, the response does not reveal whether the integration exists (unverified.go).
 // After that, each step has its own error codes (package problem).
 //

@@ -26,6 +26,8 @@ type Handler struct {
 	budgets  *budgets
 	refusals *refusals
 	notes    *window.Counter[string] // limits inbox writes, by integration and outcome
+	kept     *window.Counter[string] // the KiB of new dead letters, by integration and kind
+	routine  *window.Counter[string] // exhausted for the unknown names whose webhooks are no longer kept
 	perHour  map[string]int          // the vendors' own hourly limits
 	limits   ingest.Limits           // for the body of a vendor webhook
 	channel  ingest.Limits           // for the body of a channel event
@@ -57,6 +59,8 @@ func New(cfg Config) (*Handler, error) {
 		budgets:  b,
 		refusals: newRefusals(cfg.RefusalsPerMinute),
 		notes:    window.New[string](time.Minute),
+		kept:     window.New[string](24 * time.Hour),
+		routine:  window.New[string](time.Hour),
 		perHour:  map[string]int{},
 		limits:   ingest.Limits{Bytes: cfg.MaxBytes, Depth: maxDepth, Keys: maxKeys, Elements: maxElements}.WithDefaults(),
 		channel:  ingest.Limits{}.Around(),
@@ -81,9 +85,9 @@ func (h *Handler) Mount(mux *http.ServeMux) {
 	mux.HandleFunc("POST /api/webhooks/email/{integrationId}/mime", rawMail(h.serve(h.webhook)))
 }
 
-// call is the state of one webhook request, or of one mail from a mailbox.
+// call is the state of one webhook request, of one mail from a mailbox, or of a replay.
 type call struct {
-	r *http.Request       // nil for a mail from a mailbox
+	r *http.Request       // nil unless it is a request
 	w http.ResponseWriter // likewise
 
 	requestID, traceParent string
@@ -98,7 +102,8 @@ type call struct {
 	read     bool // the integration exists and the body was read
 	verified bool // the signature is valid, so the request is attributed to the integration
 
-	admittedAt time.Time // dates its events, so that a wait for the log cannot change their order
+	admittedAt time.Time         // dates its events, so that a wait for the log cannot change their order
+	replayed   *event.DeadLetter // nil unless it is a replay
 }
 
 // response is the response to an accepted webhook.
@@ -109,8 +114,9 @@ type response struct {
 	Ignored   string            `json:"ignored,omitempty"`  // why a valid webhook has no events
 	Warnings  []string          `json:"warnings,omitempty"` // see ingest.Receipt.Warning
 
-	reply []byte // if not nil, sent instead of the JSON fields
-	first string // the type of the first event, if any
+	reply    []byte   // if not nil, sent instead of the JSON fields
+	unusable []string // names for the facts that its events could not change; see ingest.Receipt
+	first    string   // the type of the first event, if any
 
 	concealed error // a failure that the response must not reveal
 }
@@ -149,9 +155,7 @@ func (h *Handler) serve(steps func(context.Context, *call) (*response, error)) h
 		if c.verified || h.refusals.allow(c.from, c.now) {
 			h.audit(c, verdict, detail)
 		}
-		if a.first != "" {
-			h.note(c, "", func(b *event.Inbox) { b.TakenAt, b.Taken = c.now.UTC(), a.first })
-		}
+		h.recordAccepted(c, a)
 		a.write(w)
 	}
 }

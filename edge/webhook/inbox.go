@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -19,6 +20,13 @@ const (
 	// inboxTimeout limits one inbox write. A failed write does not fail the webhook.
 	inboxTimeout = 2 * time.Second
 )
+
+// recordAccepted records a webhook in the integration's inbox, if it has produced an event.
+func (h *Handler) recordAccepted(c *call, a *response) {
+	if a.first != "" {
+		h.note(c, "", func(b *event.Inbox) { b.TakenAt, b.Taken = c.now.UTC(), a.first })
+	}
+}
 
 // recordRejected records a rejected webhook in the integration's inbox, unless the cause is a server error.
 func (h *Handler) recordRejected(c *call, p *problem.Problem) {
@@ -47,16 +55,48 @@ func (h *Handler) recordIgnored(c *call, got *contract.Reception) {
 	})
 }
 
+// recordUnknown records a webhook's unknown names in the integration's inbox, with the result of [event.Inbox.NoteUnknown].
+func (h *Handler) recordUnknown(c *call, names []string) (keep, first bool) {
+	err := h.changeInbox(c, func(b *event.Inbox) { keep, first = b.NoteUnknown(names, c.now.UTC()) })
+	if err == nil && !keep {
+		h.routine.Add(routineKey(c, names), unlimited, unlimited, 0, c.now)
+	}
+	return keep || err != nil, first
+}
+
+// isRoutine reports whether this node has learned within the last hour that webhooks with these names are not kept. They then
+// cost neither a read nor a write.
+func (h *Handler) isRoutine(c *call, names []string) bool {
+	allowed, _ := h.routine.Allow(routineKey(c, names), unlimited, c.now)
+	return !allowed
+}
+
+// unlimited is a limit that webhooks alone never reach.
+const unlimited = 1 << 30
+
+func routineKey(c *call, names []string) string { return eventID(c.id, strings.Join(names, ",")) }
+
 func (h *Handler) note(c *call, code string, change func(*event.Inbox)) {
-	if h.cfg.Inboxes == nil || !c.known {
+	if !c.known {
 		return
 	}
-	if ok, _ := h.notes.Allow(c.id+" "+code, inboxNotes, c.now); !ok {
-		return
+	if ok, _ := h.notes.Allow(c.id+" "+code, inboxNotes, c.now); ok {
+		_ = h.changeInbox(c, change) // best effort; the next webhook updates the inbox again
+	}
+}
+
+func (h *Handler) changeInbox(c *call, change func(*event.Inbox)) error {
+	if h.cfg.Inboxes == nil {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), inboxTimeout)
 	defer cancel()
-	_ = h.cfg.Inboxes.Change(ctx, c.id, change) // best effort; the next webhook updates the inbox again
+	return h.cfg.Inboxes.Change(ctx, c.id, func(b *event.Inbox) {
+		if c.verified && b.Since.IsZero() {
+			b.Since = c.now.UTC()
+		}
+		change(b)
+	})
 }
 
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?`)

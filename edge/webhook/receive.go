@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -49,21 +50,56 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	if err := h.admit(c, in); err != nil {
 		return nil, err
 	}
-	if inbound.Body, err = h.checkedBody(receiver, inbound); err != nil {
-		return nil, err
-	}
-	got, err := h.decode(ctx, &in, receiver, inbound)
-	if err != nil {
-		return nil, decodeFailed(err)
-	}
-	return h.accept(ctx, c, in, receiver.ReplayWindow(), decoded{id: id, body: inbound.Body, Reception: got})
+	return h.process(ctx, c, &verified{in: in, conn: conn, id: id, window: receiver.ReplayWindow(), Inbound: *inbound})
 }
 
-func (h *Handler) decode(ctx context.Context, in *event.Integration, receiver contract.Receiver, r *contract.Inbound) (contract.Reception, error) {
-	if h.cfg.Decode == nil {
-		return receiver.Decode(r)
+// verified is a webhook whose signature was valid.
+type verified struct {
+	contract.Inbound
+	in           event.Integration
+	conn         contract.Connection
+	id           string        // the webhook ID; empty if the protocol has none
+	window       time.Duration // how long duplicates can arrive
+	channelEvent bool
+	parsed       *channelEvent // nil unless it is a channel event that has just arrived
+}
+
+// process decodes and accepts a webhook, and keeps it as a dead letter if any of it is not used.
+func (h *Handler) process(ctx context.Context, c *call, v *verified) (a *response, err error) {
+	got, err := h.decode(ctx, v, h.cfg.Decode)
+	if err == nil {
+		a, err = h.accept(ctx, c, v.in, v.window, got)
 	}
-	return h.cfg.Decode(ctx, in, receiver, r)
+	return a, cmp.Or(h.keep(ctx, c, v, &got, a, err), err)
+}
+
+// decoder is the type of [Config.Decode].
+type decoder = func(context.Context, *event.Integration, contract.Receiver, *contract.Inbound) (contract.Reception, error)
+
+// decode validates and decodes a webhook, whose body it converts if that is a form. If with is nil, the result depends only on the
+// webhook and the integration's settings.
+func (h *Handler) decode(ctx context.Context, v *verified, with decoder) (decoded, error) {
+	if v.channelEvent {
+		return h.channelMessage(v)
+	}
+	receiver, ok := v.conn.(contract.Receiver)
+	if !ok {
+		return decoded{}, problem.New(problem.NotAReceiver, "%s does not send webhooks", v.in.Vendor)
+	}
+	err := h.checkBody(receiver, &v.Inbound)
+	if err != nil {
+		return decoded{}, err
+	}
+	got := decoded{id: v.id, body: v.Body}
+	if with == nil {
+		got.Reception, err = receiver.Decode(&v.Inbound)
+	} else {
+		got.Reception, err = with(ctx, &v.in, receiver, &v.Inbound)
+	}
+	if err != nil {
+		return decoded{}, decodeFailed(err)
+	}
+	return got, nil
 }
 
 // accept acts on the signals of a decoded webhook or mail, and publishes its messages.
@@ -81,19 +117,20 @@ func (h *Handler) accept(ctx context.Context, c *call, in event.Integration, win
 	return h.publish(ctx, c, in, window, got)
 }
 
-// checkedBody returns the body that the receiver decodes, after converting a form and validating the JSON.
-func (h *Handler) checkedBody(receiver contract.Receiver, in *contract.Inbound) ([]byte, error) {
+// checkBody converts a form, and validates the JSON.
+func (h *Handler) checkBody(receiver contract.Receiver, in *contract.Inbound) error {
 	if _, raw := receiver.(contract.RawReceiver); raw {
-		return in.Body, nil
+		return nil
 	}
 	body, err := fromForm(in.Header.Get("Content-Type"), in.Body)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	in.Body = body
 	if _, lists := receiver.(contract.ListReceiver); lists {
-		return body, ingest.CheckObjectOrArray(body, h.limits)
+		return ingest.CheckObjectOrArray(body, h.limits)
 	}
-	return body, ingest.CheckObject(body, h.limits)
+	return ingest.CheckObject(body, h.limits)
 }
 
 // validatesURL reports whether a POST is a handshake without credentials, as Microsoft's services send. A request with a
@@ -175,6 +212,9 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 	var first error
 	known := 0
 	for i := range b.Messages {
+		if errors.Is(b.Messages[i].Err, contract.ErrIgnored) {
+			continue
+		}
 		receipt, err := h.publishOne(ctx, c, in, window, &b, i)
 		if err != nil {
 			p := problem.Of(err)
@@ -198,6 +238,9 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 		if receipt.Warning != "" && !slices.Contains(a.Warnings, receipt.Warning) {
 			a.Warnings = append(a.Warnings, receipt.Warning)
 		}
+		for fact := range strings.FieldsSeq(receipt.Unusable) {
+			a.unusable = append(a.unusable, "unusable "+fact)
+		}
 		a.first = cmp.Or(a.first, b.Messages[i].Type)
 		a.Events = append(a.Events, receipt)
 	}
@@ -208,40 +251,47 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 	return a, nil
 }
 
-func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration, window time.Duration, b *decoded, i int) (ingest.Receipt, error) {
-	m := &b.Messages[i]
+// draft returns the event of message i, without its ID.
+func (h *Handler) draft(c *call, in event.Integration, b *decoded, i int) (d ingest.Draft, err error) {
+	m, channel := &b.Messages[i], b.channel
 	if m.Err != nil {
-		return ingest.Receipt{}, decodeFailed(m.Err)
+		return d, decodeFailed(m.Err)
 	}
-	channel := b.channel
 	if channel == "" {
-		var err error
 		if channel, err = channelOf(in, m.Payload); err != nil {
-			return ingest.Receipt{}, err
+			return d, err
 		}
 	}
 	if err := h.ownChannel(in, channel); err != nil {
-		return ingest.Receipt{}, err
+		return d, err
 	}
-	id, err := h.identify(ctx, in.ID, channel, b, i)
+	return ingest.Draft{
+		Channel: channel, Type: m.Type, Payload: m.Payload, OccurredAt: m.OccurredAt, ReceivedAt: c.admittedAt,
+		Source: event.WebhookSource + in.ID, TraceParent: c.traceParent, WeddingID: weddingOf(in, channel, m),
+		Author: owner(in.Principal()), Repeats: m.Repeats, Unattended: true,
+	}, nil
+}
+
+func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration, window time.Duration, b *decoded, i int) (ingest.Receipt, error) {
+	d, err := h.draft(c, in, b, i)
 	if err != nil {
 		return ingest.Receipt{}, err
 	}
+	if d.ID, err = h.identify(ctx, in.ID, d.Channel, b, i); err != nil {
+		return ingest.Receipt{}, err
+	}
+	m := &b.Messages[i]
 	remembered := window > logDedupWindow || m.Stored != nil
 	if remembered { // claim before appending, so that a crash cannot hide a later duplicate
-		if seq, known, err := h.cfg.Seen.Claim(ctx, id, channel); err != nil || known {
-			return ingest.Receipt{ID: id, Seq: seq, Duplicate: known}, logFailed(err)
+		if seq, known, err := h.cfg.Seen.Claim(ctx, d.ID, d.Channel); err != nil || known {
+			return ingest.Receipt{ID: d.ID, Seq: seq, Duplicate: known}, logFailed(err)
 		}
 	}
-	receipt, err := h.store(ctx, m, ingest.Draft{
-		Channel: channel, Type: m.Type, Payload: m.Payload, ID: id, OccurredAt: m.OccurredAt, ReceivedAt: c.admittedAt,
-		Source: event.WebhookSource + in.ID, TraceParent: c.traceParent, WeddingID: weddingOf(in, channel, m),
-		Author: owner(in.Principal()), Repeats: m.Repeats, Unattended: true,
-	})
+	receipt, err := h.store(ctx, m, d)
 	if err != nil || !remembered {
 		return receipt, err
 	}
-	_, err = h.cfg.Seen.Put(ctx, id, strconv.AppendUint(nil, receipt.Seq, 10))
+	_, err = h.cfg.Seen.Put(ctx, d.ID, strconv.AppendUint(nil, receipt.Seq, 10))
 	return receipt, logFailed(err)
 }
 

@@ -1,52 +1,148 @@
 package webhook
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"cmp"
+	"context"
+	"encoding/json"
 	"errors"
+	"net/http"
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// logDedupWindow is how long the log itself drops webhook events with a duplicate ID.
-const logDedupWindow = 10 * time.Minute
-
-// eventID derives an event ID from the vendor's message ID: "whk_" followed by 32 hex digits.
-func eventID(integration, message string) string {
-	sum := sha256.Sum256([]byte(integration + "\x00" + message))
-	return "whk_" + hex.EncodeToString(sum[:16])
+// Replay publishes the events of a kept webhook, decoded with the integration's current settings. They have the webhook's original
+// time, and a repeated call publishes nothing twice. After an error, the caller must keep the dead letter.
+func (h *Handler) Replay(ctx context.Context, l *event.DeadLetter) error {
+	c, v, err := h.restore(l)
+	if err != nil {
+		return err
+	}
+	got, err := h.decodeAgain(ctx, l, v, h.cfg.Decode)
+	if err != nil {
+		return err
+	}
+	if reason := nothingNew(&got); reason != "" {
+		return problem.New(problem.ReplayImpossible, "%s", reason)
+	}
+	a, err := h.accept(ctx, c, v.in, layout.SeenAge, got)
+	if err != nil {
+		return err
+	}
+	if len(a.Refused) > 0 {
+		reason, detail := faultOf(&got, a, nil)
+		return problem.New(reason, "%s", detail)
+	}
+	h.recordAccepted(c, a)
+	return h.keep(ctx, c, v, &got, a, nil) // the settings may still leave some of its names unread
 }
 
-// messageID names message i; see also [Handler.identify]. It prefers the message's own ID, then
-// the webhook ID with the index, and finally a hash of the body with the index.
-func (b *decoded) messageID(i int) string {
-	if id := b.Messages[i].ID; id != "" {
-		return id
-	}
-	id := b.id
-	if id == "" {
-		sum := sha256.Sum256(b.body)
-		id = "sha256:" + hex.EncodeToString(sum[:])
-	}
-	if len(b.Messages) == 1 {
-		return id
-	}
-	return id + "\x00" + strconv.Itoa(i)
+// WebhookPreview is what a replay of a kept webhook would publish.
+type WebhookPreview struct {
+	Events    []WebhookEvent `json:"events" nullable:"false"`
+	Unknown   []string       `json:"unknown,omitempty" doc:"The types and fields that would not be read."`
+	Problems  []string       `json:"problems,omitempty" doc:"Why the webhook, or a part of it, would not be published."`
+	Unchanged bool           `json:"unchanged,omitempty" doc:"True if the webhook would be ignored, or has already published the same events."`
 }
 
-// logFailed converts an error from the log to a problem that makes the sender retry. Without Seen, duplicates
-// could go undetected.
-func logFailed(err error) error {
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, journal.ErrFull):
-		return problem.New(problem.LogFull, "the event log is full").After(30 * time.Second).Because(err)
-	case errors.Is(err, journal.ErrClosed):
-		return problem.New(problem.ShuttingDown, "the node is shutting down; retry the request").After(5 * time.Second).Because(err)
+// WebhookEvent is an event in a [WebhookPreview].
+type WebhookEvent struct {
+	Channel    string          `json:"channel"`
+	Type       string          `json:"type"`
+	OccurredAt time.Time       `json:"occurredAt"`
+	Payload    json.RawMessage `json:"payload"`
+}
+
+// Preview is like Replay, but has no effects. conn, unless it is nil, replaces the integration's connection.
+func (h *Handler) Preview(ctx context.Context, l *event.DeadLetter, conn contract.Connection) WebhookPreview {
+	p := WebhookPreview{Events: []WebhookEvent{}}
+	var got decoded
+	c, v, err := h.restore(l)
+	if err == nil {
+		v.conn = cmp.Or(conn, v.conn)
+		got, err = h.decodeAgain(ctx, l, v, nil)
 	}
-	return problem.New(problem.LogUnavailable, "the event log did not respond in time; retry the request").After(time.Second).Because(err)
+	if err != nil {
+		p.Problems = []string{problem.Of(err).Detail}
+		return p
+	}
+	p.Unknown = got.Unknown
+	if reason := nothingNew(&got); reason != "" {
+		p.Unchanged, p.Problems = true, []string{reason}
+	}
+	for i, m := range got.Messages {
+		if errors.Is(m.Err, contract.ErrIgnored) {
+			continue
+		}
+		var ev *event.Event
+		d, err := h.draft(c, v.in, &got, i)
+		if err == nil {
+			ev, err = h.cfg.Publisher.Prepare(d)
+		}
+		if err != nil {
+			p.Problems = append(p.Problems, problem.Of(err).Detail)
+			continue
+		}
+		p.Events = append(p.Events, WebhookEvent{Channel: ev.Channel, Type: ev.Type, OccurredAt: ev.OccurredAt, Payload: ev.Payload})
+	}
+	return p
+}
+
+// restore returns the webhook in a dead letter, and a call for its replay.
+func (h *Handler) restore(l *event.DeadLetter) (*call, *verified, error) {
+	now, arrived, request := h.cfg.Now(), l.Event.AcceptedAt, l.Incoming
+	c := &call{action: "webhook.replay", requestID: l.Delivery.ID, vendor: l.Delivery.Vendor, now: now, admittedAt: now, verified: true, replayed: l}
+	in, conn, err := h.party(c, l.Delivery.Integration)
+	if err != nil {
+		return nil, nil, problem.New(problem.ReplayImpossible, "%s", problem.Of(err).Detail)
+	}
+	if arrived.Before(in.HandedOver) {
+		return nil, nil, problem.New(problem.ReplayImpossible, "the integration %q had another owner when the webhook arrived", in.ID)
+	}
+	v := &verified{in: in, conn: conn, id: request.ID, channelEvent: request.ChannelEvent}
+	v.Inbound = contract.Inbound{URL: request.URL, Body: l.Delivery.Body, Header: http.Header{"Webhook-Timestamp": {strconv.FormatInt(arrived.Unix(), 10)}}}
+	if request.Raw != nil {
+		v.Body = request.Raw
+	}
+	for name, value := range request.Header {
+		v.Header.Set(name, value)
+	}
+	return c, v, nil
+}
+
+// decodeAgain decodes a kept webhook. Its messages rank among a wedding's changes as they would have on arrival. A message that was
+// published then is left out, unless it now reads differently.
+func (h *Handler) decodeAgain(ctx context.Context, l *event.DeadLetter, v *verified, with decoder) (decoded, error) {
+	got, err := h.decode(ctx, v, with)
+	hashes, published := h.hashes(ctx, v), l.Incoming.Published
+	for i := range got.Messages {
+		m := &got.Messages[i]
+		original := event.Event{OccurredAt: m.OccurredAt, AcceptedAt: l.Event.AcceptedAt}
+		m.OccurredAt = original.Stamp().Time()
+		switch {
+		case i >= min(len(published), len(hashes)) || published[i] == "":
+		case published[i] == hashes[i]:
+			m.Err = contract.ErrIgnored
+		default: // under its own ID, it would count as a duplicate
+			m.ID, m.Body = l.Delivery.ID+"/"+strconv.Itoa(i)+"/"+hashes[i], nil
+		}
+	}
+	return got, err
+}
+
+// nothingNew says why a replay would have no effect, or returns "".
+func nothingNew(got *decoded) string {
+	for _, m := range got.Messages {
+		if !errors.Is(m.Err, contract.ErrIgnored) {
+			return ""
+		}
+	}
+	if len(got.Messages) == 0 {
+		return got.Ignored
+	}
+	return "the integration's settings read nothing new from the webhook"
 }

@@ -80,6 +80,12 @@ type Receiver interface {
 	ReplayWindow() time.Duration
 }
 
+// HeaderReader is a Receiver that needs some headers to decode a webhook. A replay has no others, and takes the time from the
+// webhook's arrival.
+type HeaderReader interface {
+	DecodedHeaders() []string
+}
+
 // Handshaker responds to the GET request with which a vendor verifies the webhook URL. An Adapter
 // implements it if that request carries no credentials; it then responds for every integration ID, known or not.
 type Handshaker interface {
@@ -106,6 +112,8 @@ type Reception struct {
 	Signals  []Signal
 	// Ignored says why a valid webhook has no messages, if its type is unknown. Values from the webhook are quoted.
 	Ignored string
+	// Unknown has the types and fields that were not read; see [event.UnknownName].
+	Unknown []string
 }
 
 // AnyType in Description.Receives matches every event type.
@@ -191,6 +199,9 @@ func (v Verdict) After(failed int) time.Duration {
 
 // ErrUnsupported is returned by Encode for event types that the vendor does not accept.
 var ErrUnsupported = errors.New("the vendor does not accept events of this type")
+
+// ErrIgnored is the Err of a message that is left out of a batch. Its sender gets no error.
+var ErrIgnored = errors.New("ignored")
 
 // EncodeError reports a missing or invalid payload field.
 type EncodeError struct{ Field, Reason string }

@@ -3,7 +3,6 @@ package webhook
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -58,12 +57,11 @@ func remainingFields(body []byte) json.RawMessage {
 	return payload.MustJSON(fields)
 }
 
-// errUnknownType comes with a message whose type is a valid name that has no rules.
-var errUnknownType = errors.New("unknown type")
-
 // decodeBody translates a webhookBody with the rules for its type. Fields without a rule are dropped, so unknown data
-// never gets through. If rules is nil, it accepts any type and keeps the data unchanged.
-func decodeBody(body []byte, rules map[string][]convert.Rule) (m event.Message, err error) {
+// never gets through. If rules is nil, it accepts any type and keeps the data unchanged. It ignores a type that has no
+// rules, because many systems send all their events to one URL.
+func (c *signedConn) decodeBody(body []byte) (m reading, err error) {
+	rules := c.rules
 	var b webhookBody
 	if err := json.Unmarshal(body, &b); err != nil {
 		return m, &contract.DecodeError{Reason: "the body is not a webhook {type, timestamp, data}: " + payload.JSONReason(err)}
@@ -77,22 +75,33 @@ func decodeBody(body []byte, rules map[string][]convert.Rule) (m event.Message, 
 	var data map[string]json.RawMessage
 	switch invalid := event.CheckType(m.Type); {
 	case rules != nil && rules[m.Type] == nil && invalid == nil: // its other fields do not matter
-		return m, errUnknownType
+		return ignored(m.Type, fmt.Sprintf("the type %q is not one of %s", m.Type, typesOf(rules))), nil
 	case err != nil:
-		return event.Message{}, err
+		return reading{}, err
 	case invalid != nil && rules == nil:
-		return event.Message{}, &contract.DecodeError{Field: "type", Reason: invalid.Error()}
+		return reading{}, &contract.DecodeError{Field: "type", Reason: invalid.Error()}
 	case invalid != nil:
-		return event.Message{}, &contract.DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of %s", m.Type, typesOf(rules))}
+		return reading{}, &contract.DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of %s", m.Type, typesOf(rules))}
 	case json.Unmarshal(m.Payload, &data) != nil || data == nil:
-		return event.Message{}, &contract.DecodeError{Field: "data", Reason: "must be an object"}
+		return reading{}, &contract.DecodeError{Field: "data", Reason: "must be an object"}
 	case rules == nil:
 		return m, nil
 	}
 	result, err := convert.Translate(data, "data.", rules[m.Type])
 	m.WeddingID, _ = cmp.Or(result[fieldWedding], result[payload.CoupleID]).(string)
-	m.Payload = payload.MustJSON(result)
+	m.Payload, m.unknown = payload.MustJSON(result), c.unknownFields(data, rules[m.Type])
 	return m, err
+}
+
+// unknownFields returns the fields that have a value, and that neither have a rule nor are sent to the vendor.
+func (c *signedConn) unknownFields(data map[string]json.RawMessage, rules []convert.Rule) (names []string) {
+	for name, value := range data {
+		read := slices.ContainsFunc(rules, func(r convert.Rule) bool { return r.Theirs == name })
+		if !read && payload.HasValue(value) && !slices.Contains(c.sentFields, name) {
+			names = append(names, unknownName("field data.", name))
+		}
+	}
+	return names
 }
 
 func typesOf(rules map[string][]convert.Rule) string {

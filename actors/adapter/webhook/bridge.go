@@ -89,7 +89,7 @@ var errSameStatus = fmt.Errorf("%w: the event does not change the record's statu
 
 func connectBridge(f *settings.Form, in *event.Integration, d *dialect, incoming map[string][]convert.Rule) *bridgeConn {
 	signed := &signedConn{
-		rules: incoming, url: f.Address("url"),
+		rules: incoming, sentFields: slices.Collect(maps.Values(d.words)), incoming: readIncoming(f), url: f.Address("url"),
 		signing: keys(f.Secret("signing", checkSecret)), webhook: keys(f.Secret("webhook", checkSecret)),
 	}
 	return &bridgeConn{signedConn: signed, dialect: d, owner: in.Owner}

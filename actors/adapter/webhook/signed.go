@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/expression"
 )
 
 // The generic signed webhook: Standard Webhooks 1.0 (github.com/standard-webhooks/standard-webhooks,
@@ -38,8 +38,8 @@ var _ contract.Receiver = (*signedConn)(nil)
 func signedSettings(example string) []contract.Field {
 	return []contract.Field{{
 		Name: "url", Label: "Webhook address", Required: true, Example: example,
-		Help: "the https URL that receives webhooks, at the vendor or at a service that connects to it",
-	}}
+		Help: "the https URL that receives webhooks, at the vendor or at a service that connects to it; an integration that only receives webhooks needs a channel instead",
+	}, incomingSetting()}
 }
 
 // signedSecrets returns the two secrets. Unless alwaysSigns is set, connect decides whether the signing secret is required.
@@ -75,15 +75,22 @@ func keys(secrets []event.Secret) []event.Secret {
 
 // signedConn exchanges signed webhooks for one integration.
 type signedConn struct {
-	rules   map[string][]convert.Rule // for incoming webhooks; nil accepts any type and keeps the data unchanged
-	url     string
-	signing []event.Secret // the current key first; during a rotation, requests are signed with every key
-	webhook []event.Secret
+	rules      map[string][]convert.Rule // for incoming webhooks; nil accepts any type and keeps the data unchanged
+	sentFields []string                  // the fields of outgoing webhooks, which the vendor may return
+	incoming   *expression.Expression    // may be nil
+	url        string                    // empty if the integration only receives
+	signing    []event.Secret            // the current key first; during a rotation, requests are signed with every key
+	webhook    []event.Secret
 }
+
+var errNoURL = fmt.Errorf("%w: the integration has no url, so it only receives webhooks", contract.ErrUnsupported)
 
 // Call signs the body with the time now. The content type is derived from the body, which may have been encoded
 // before the integration's format setting changed.
 func (c *signedConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
+	if c.url == "" {
+		return nil, errNoURL
+	}
 	stamp := strconv.FormatInt(now.Unix(), 10)
 	media := "application/json"
 	if bytes.HasPrefix(d.Body, []byte(cloudEventStart)) {
@@ -140,22 +147,27 @@ func (c *signedConn) Verify(r *contract.Inbound, now time.Time) (string, error) 
 	return "", &contract.VerifyError{Code: contract.CodeSignatureInvalid, Reason: "no v1 signature matches the body and this integration's secret"}
 }
 
-// Decode decodes the body. It ignores a type that the vendor's rules do not have, because many systems send all their
-// events to one URL.
+// Decode decodes a bridge's webhook. The vendor's rules read what the incoming expression does not.
 func (c *signedConn) Decode(r *contract.Inbound) (contract.Reception, error) {
-	m, err := c.message(r)
-	switch {
-	case errors.Is(err, errUnknownType):
-		return contract.Reception{Ignored: fmt.Sprintf("the type %q is not one of %s", m.Type, typesOf(c.rules))}, nil
-	case err != nil:
+	m, err := c.message(r, c.decodeBody)
+	if err != nil {
 		return contract.Reception{}, err
 	}
-	return contract.Reception{Messages: []event.Message{m}}, nil
+	return receptionOf(m), nil
 }
 
-// message decodes the body. If the body has no timestamp, it uses the timestamp header.
-func (c *signedConn) message(r *contract.Inbound) (event.Message, error) {
-	m, err := decodeBody(r.Body, c.rules)
+// message decodes one object with the incoming expression, or with otherwise if that has no result. If the message has no time, it
+// gets that of the timestamp header.
+func (c *signedConn) message(r *contract.Inbound, otherwise func(body []byte) (reading, error)) (m reading, err error) {
+	var reshaped *reading
+	if c.incoming != nil {
+		reshaped, err = reshape(c.incoming, r.Body)
+	}
+	if reshaped != nil {
+		m = *reshaped
+	} else if err == nil {
+		m, err = otherwise(r.Body)
+	}
 	if m.OccurredAt.IsZero() {
 		m.OccurredAt = protocol.SecondsText(signedHeader(r, headerTimestamp))
 	}

@@ -122,7 +122,7 @@ var (
 
 func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &genericConn{scheme: readScheme(f), credentials: readCredentials(f), eventType: f.Checked("event_type", event.CheckType)}
-	c.signedConn = &signedConn{url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret))}
+	c.signedConn = &signedConn{url: f.Address("url"), incoming: readIncoming(f), signing: keys(f.Secret("signing", checkSecret))}
 	c.endpoint, c.created, c.tokens = readEndpoint(f, c.url), readCreated(f), readTokens(f, &c.credentials)
 	c.body, c.format = readBody(f, c.created != nil)
 	c.upserts = c.format != nil && readsKey(lines(f, "body"))
@@ -130,6 +130,9 @@ func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c.success = compile(f, "success", f.Text("success"), expression.Condition, expression.ResponseNames())
 	if strings.Contains(c.url, secretMark) != f.Given("url_secret") {
 		f.Problem("secrets.url_secret", "must be set if the url setting contains "+secretMark+", and must be empty otherwise")
+	}
+	if c.incoming != nil && c.eventType != "" {
+		f.Problem("settings.event_type", "cannot be combined with incoming; remove one of them")
 	}
 	if c.scheme != nil {
 		c.webhook = f.Secret("webhook", settings.AnyText)
@@ -153,7 +156,7 @@ func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	case signatureNone:
 		c.signing = nil
 	case signatureStandard:
-		if !f.Given("signing") {
+		if !f.Given("signing") && !f.ReceivesOnly {
 			f.Problem("secrets.signing", "is required, unless the signature setting is none: "+settings.Find(signedSecrets(false), "signing").Help)
 		}
 	}

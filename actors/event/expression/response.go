@@ -12,13 +12,25 @@ func ResponseNames() Names {
 	return Names{"status": types.Int, "response": types.Any, workName: types.Any}
 }
 
-// ResponseValues returns the values for ResponseNames. A body that is not JSON is a string.
+// ResponseValues returns the values for ResponseNames.
 func ResponseValues(status int, body []byte) Values {
-	var response any
+	return Values{"status": status, "response": bodyValue(body), workName: &budget{left: workBudget}}
+}
+
+// RequestNames returns the variables that describe an incoming webhook.
+func RequestNames() Names { return Names{"body": types.Any, workName: types.Any} }
+
+// RequestValues returns the values for RequestNames.
+func RequestValues(body []byte) Values {
+	return Values{"body": bodyValue(body), workName: &budget{left: workBudget}}
+}
+
+// bodyValue decodes a body. One that is not JSON is a string.
+func bodyValue(body []byte) (value any) {
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.UseNumber()
-	if !json.Valid(body) || d.Decode(&response) != nil {
-		response = string(body)
+	if !json.Valid(body) || d.Decode(&value) != nil {
+		return string(body)
 	}
-	return Values{"status": status, "response": convertNumbers(response), workName: &budget{left: workBudget}}
+	return convertNumbers(value)
 }

@@ -7,6 +7,7 @@ const (
 	KindEvent      = "event"      // an event or a digest, also if it is sent again
 	KindCorrection = "correction" // it repeats values that an older event has overwritten
 	KindProfile    = "profile"    // a client profile
+	KindIncoming   = "incoming"   // the dead letter of an incoming webhook
 
 	// A wedding's own messages.
 	KindUpdate   = "update" // an introduction, or changes that were not routed to the recipient

@@ -3,13 +3,16 @@
 package erasure
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"regexp"
 	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
@@ -333,7 +336,16 @@ func (e erasure) matchesDelivery(d *event.Delivery) bool {
 			ev.WeddingID = ""
 		}
 	}
-	return e.who.In(d.Recipient) || e.concerns(ev)
+	return e.who.In(d.Recipient) || e.concerns(ev) || e.inUnreadWebhook(d)
+}
+
+// inUnreadWebhook reports whether a kept webhook whose wedding is unknown has the couple's ID, under any of the vendor's field names.
+// A number counts only in a field whose name ends in "id". The quotes are escaped if the body is not valid JSON.
+func (e erasure) inUnreadWebhook(d *event.Delivery) bool {
+	if d.Kind != origin.KindIncoming || d.WeddingID != "" || e.who.Wedding == "" || !bytes.Contains(d.Body, []byte(e.who.Name)) {
+		return false
+	}
+	return regexp.MustCompile(`(?:"|(?i:id)\\?"\s*:\s*)` + regexp.QuoteMeta(e.who.Name) + `[\\",}\s]`).Match(d.Body)
 }
 
 // inFailures reports whether an event lists one of the subject's dead letters. Its weddingId may be a couple's number.

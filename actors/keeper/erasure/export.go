@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 )
 
@@ -67,6 +68,9 @@ func (x exporter) deadLetter(l *event.DeadLetter) bool {
 	if x.hidesContent(&l.Delivery) {
 		l.Attempts, l.Detail = nil, "" // the vendor may quote the request
 	}
+	if l.Incoming != nil {
+		l.Incoming = &event.IncomingWebhook{ID: l.Incoming.ID}
+	}
 	return x.delivery(&l.Delivery)
 }
 
@@ -88,6 +92,9 @@ func (x exporter) record(r *event.Record) bool {
 // message to someone else has the link to that person's answer.
 func (x exporter) hidesContent(d *event.Delivery) bool {
 	if len(d.Digest) > 1 || event.IsPlannerChannel(d.Channel) || !x.Custody.HasIntegration(d.Integration) {
+		return true
+	}
+	if d.Kind == origin.KindIncoming && d.WeddingID == "" { // it may be about several weddings, or about another one
 		return true
 	}
 	return contract.ReachOf(d.Category).Personal() && !slices.ContainsFunc(x.All, func(who *event.DataSubject) bool { return who.In(d.Recipient) })

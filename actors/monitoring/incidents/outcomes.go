@@ -42,7 +42,8 @@ func (o Outcomes) Shortfall(ctx context.Context, vendor string, integrations []s
 			return s, err
 		}
 		for _, l := range letters {
-			if mark = l.Seq; l.Letter.Delivery.Vendor == vendor && event.LoadRun(l.Letter.Delivery.Integration) == "" {
+			mark = l.Seq
+			if d := &l.Letter.Delivery; l.Letter.Incoming == nil && d.Vendor == vendor && event.LoadRun(d.Integration) == "" {
 				s.Failed++
 			}
 		}

@@ -88,7 +88,7 @@ func (s *Service) NotifyFailures(ctx context.Context) (told bool, err error) {
 }
 
 // failures returns the dead letters after a sequence number, grouped by integration, and the last sequence number.
-// It omits dead letters of system events, so that a failed notification does not cause another one.
+// It omits incoming webhooks, and system events, so that a failed notification does not cause another one.
 func (s *Service) failures(ctx context.Context, after uint64) (all map[string]*event.Failures, last uint64, err error) {
 	all = map[string]*event.Failures{}
 	for {
@@ -99,7 +99,7 @@ func (s *Service) failures(ctx context.Context, after uint64) (all map[string]*e
 		for _, l := range letters {
 			after = l.Seq
 			d := &l.Letter.Delivery
-			if event.CheckNotSystem(d.Channel) != nil {
+			if l.Letter.Incoming != nil || event.CheckNotSystem(d.Channel) != nil {
 				continue
 			}
 			f := all[d.Integration]

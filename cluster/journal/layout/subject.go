@@ -43,6 +43,10 @@ const RecordSubject = "rec"
 // DeadSubject returns the subject of an integration's dead letters.
 func DeadSubject(integration string) string { return "dead." + integration }
 
+// UnknownSuffix follows the DeadSubject of incoming webhooks with unknown names, so that they can be left out of counts. No
+// integration's ID contains it.
+const UnknownSuffix = "~unknown"
+
 // StreamOfSubject returns the stream that stores a subject, or "" for a bucket.
 func StreamOfSubject(subject string) string {
 	switch kind, _, _ := strings.Cut(subject, "."); kind {

@@ -27,6 +27,7 @@ func NewDeadStore(cfg Config) *DeadStore { return &DeadStore{cfg} }
 // DeadQuery selects dead letters.
 type DeadQuery struct {
 	Integration string // "" selects all integrations
+	Unknown     bool   // select the integration's dead letters with event.ReasonUnknownName in place of its others
 	After       uint64 // return only sequences above this one
 	Limit       int    // default 100, at most 1000
 }
@@ -52,10 +53,17 @@ func (ds *DeadStore) AddDeadLetter(ctx context.Context, l *event.DeadLetter) err
 	}
 	id := l.Delivery.ID + ":" + strconv.Itoa(l.Delivery.Replay)
 	_, _, err = ds.cfg.Syncer.WriteAfterEvents(ctx, layout.Dead, l.Delivery.EventSeq, func() (uint64, error) {
-		at, err := ds.cfg.Conns.Writer.Publish(ctx, layout.DeadSubject(l.Delivery.Integration), id, data)
+		at, err := ds.cfg.Conns.Writer.Publish(ctx, deadSubject(l.Delivery.Integration, l.HasUnknownName()), id, data)
 		return at.Seq, err
 	})
 	return ds.cfg.Jet.Fail("dead-lettering "+l.Delivery.ID, layout.WithFullPart(layout.Dead, err))
+}
+
+func deadSubject(integration string, unknown bool) string {
+	if unknown {
+		return layout.DeadSubject(integration) + layout.UnknownSuffix
+	}
+	return layout.DeadSubject(integration)
 }
 
 // DeadLetters returns dead letters, oldest first.
@@ -65,7 +73,7 @@ func (ds *DeadStore) DeadLetters(ctx context.Context, q DeadQuery) ([]StoredDead
 		if err := event.CheckID(q.Integration); err != nil {
 			return nil, err
 		}
-		subject = layout.DeadSubject(q.Integration)
+		subject = deadSubject(q.Integration, q.Unknown)
 	}
 	if q.Limit <= 0 {
 		q.Limit = 100
@@ -93,7 +101,7 @@ func (ds *DeadStore) DeadLetters(ctx context.Context, q DeadQuery) ([]StoredDead
 	}
 }
 
-// DeadCounts returns the number of dead letters of each integration that has any.
+// DeadCounts returns the number of dead letters of each integration that has any, except for webhooks with unknown names.
 func (ds *DeadStore) DeadCounts(ctx context.Context) (map[string]uint64, error) {
 	info, err := ds.cfg.Jet.Info(ctx, layout.Dead, jetstream.WithSubjectFilter(layout.DeadSubject("*")))
 	if err != nil {
@@ -101,7 +109,9 @@ func (ds *DeadStore) DeadCounts(ctx context.Context) (map[string]uint64, error) 
 	}
 	counts := make(map[string]uint64, len(info.State.Subjects))
 	for subject, n := range info.State.Subjects {
-		counts[strings.TrimPrefix(subject, layout.DeadSubject(""))] = n
+		if !strings.HasSuffix(subject, layout.UnknownSuffix) {
+			counts[strings.TrimPrefix(subject, layout.DeadSubject(""))] = n
+		}
 	}
 	return counts, nil
 }

@@ -35,7 +35,9 @@ func (wq *Store) QueueUsage() *Usage {
 
 // DeadUsage returns a Usage for dead letters.
 func (wq *Store) DeadUsage() *Usage {
-	return &Usage{store: wq, stream: layout.Dead, filters: func(id string) []string { return []string{layout.DeadSubject(id)} }}
+	return &Usage{store: wq, stream: layout.Dead, filters: func(id string) []string {
+		return []string{deadSubject(id, false), deadSubject(id, true)}
+	}}
 }
 
 // Capacity returns the size limit of the measured part of the log, in bytes. It makes no request.

@@ -151,7 +151,7 @@ func (n *Node) openIngress(context.Context) (err error) {
 	n.webhooks, err = webhook.New(webhook.Config{
 		Directory: webhook.Registry{From: n.Registry}, Publisher: n.Ingest, Seen: n.buckets.seen.Patient(), Inboxes: registry.Inboxes{Bucket: n.buckets.seen}, Auditor: n.audit,
 		Signals: n.System, Peers: n.Journal.Bus, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(n.proxies),
-		Now: n.cfg.Clock.Now, Decode: n.System.DecodeWebhook,
+		Now: n.cfg.Clock.Now, Decode: n.System.DecodeWebhook, DeadLetters: n.System,
 	})
 	return n.opened(err, func(context.Context) { n.webhooks.Close() })
 }
@@ -181,7 +181,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 			Guests: n.sessions, Calendars: n.calendars, URL: n.cfg.Portal.URL, Channels: n.cfg.Portal.Channels, Accounts: n.cfg.Portal.Accounts,
 		},
 		Source: access.Source(n.proxies), Keys: n.apiKeys, Answers: n.buckets.answers.Patient(), Publisher: n.Ingest, Log: n.Journal, Members: n.members, Drain: n.handOver,
-		Registry: n.Registry, Engine: n.System, Actors: n.System.Actors, Auditor: n.audit,
+		Registry: n.Registry, Engine: n.System, Actors: n.System.Actors, Auditor: n.audit, Webhooks: n.webhooks,
 		Analytics: func() api.Analytics {
 			if books := n.records.Books(); books != nil {
 				return books

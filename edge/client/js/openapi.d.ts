@@ -421,7 +421,7 @@ export interface paths {
         };
         /**
          * List dead letters, oldest first
-         * @description Request bodies and event payloads are omitted. Get a single dead letter to see them.
+         * @description Request bodies and event payloads are omitted. Get a single dead letter to see them. Of the incoming webhooks with the reason unknown_name, only the first with each name is listed, unless you filter by integration or by reason.
          */
         get: operations["list-dead-letters"];
         put?: never;
@@ -443,7 +443,7 @@ export interface paths {
         put?: never;
         /**
          * Replay multiple dead letters, oldest first
-         * @description Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem.
+         * @description Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem. An incoming webhook is published with its original time. One with the reason unknown_name is left out unless the integration now reads more of it.
          */
         post: operations["replay-dead-letters"];
         delete?: never;
@@ -468,6 +468,26 @@ export interface paths {
         post?: never;
         /** Discard a dead letter */
         delete: operations["discard-dead-letter"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/dead-letters/{seq}/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Preview the events that the replay of an incoming webhook would publish
+         * @description Nothing is published or stored.
+         */
+        post: operations["preview-dead-letter"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -2634,6 +2654,11 @@ export interface components {
             /** Format: date-time */
             since: string;
             /**
+             * Format: date-time
+             * @description The real start of the period. It is later than since if the log has no events that old.
+             */
+            start: string;
+            /**
              * Format: int64
              * @description Number of deliveries skipped because the recipient already has newer values of everything in them.
              */
@@ -3039,6 +3064,7 @@ export interface components {
             event: components["schemas"]["Event"];
             /** Format: int64 */
             eventSeq: number;
+            incoming?: components["schemas"]["IncomingWebhook"];
             reason: string;
             /** Format: int64 */
             v: number;
@@ -3684,9 +3710,12 @@ export interface components {
         };
         Inbox: {
             refused?: components["schemas"]["Refusal"][];
+            /** Format: date-time */
+            since?: string;
             taken?: string;
             /** Format: date-time */
             takenAt?: string;
+            unknown?: components["schemas"]["UnknownName"][];
         };
         Incident: {
             /** @description Set for the kind behind, if the key may see the cause. */
@@ -3765,6 +3794,16 @@ export interface components {
             remainingSeconds?: number;
             /** @description What to raise or change. */
             remedy: string;
+        };
+        IncomingWebhook: {
+            channelEvent?: boolean;
+            header?: {
+                [key: string]: string;
+            };
+            id?: string;
+            published?: string[];
+            repeat?: boolean;
+            url?: string;
         };
         Integration: {
             /** @description The id of another integration with the same vendor, whose settings and secrets this one shares. This integration then sets only to and language. */
@@ -5174,6 +5213,8 @@ export interface components {
         Replayed: {
             /** @description The delivery id, which a replay does not change. */
             delivery: string;
+            /** @description True if the dead letter was an incoming webhook, whose events are now in the log. */
+            published?: boolean;
             /**
              * Format: int64
              * @description How many times the delivery has been replayed.
@@ -5622,6 +5663,10 @@ export interface components {
             /** @description Set while the delivery is pending, as in the search for pending deliveries. */
             waiting?: components["schemas"]["WaitingDelivery"];
         };
+        TriedSettings: {
+            /** @description An expression to try in place of the integration's setting incoming. */
+            incoming?: string;
+        };
         Twin: {
             cancelled?: boolean;
             couple: string;
@@ -5654,6 +5699,15 @@ export interface components {
             statesFacts?: boolean;
             /** @description A display name. */
             title?: string;
+        };
+        UnknownName: {
+            /** Format: date-time */
+            firstAt: string;
+            /** Format: int64 */
+            kept: number;
+            /** Format: date-time */
+            lastAt: string;
+            name: string;
         };
         Unreviewed: {
             /**
@@ -5722,6 +5776,22 @@ export interface components {
             /** @description The wedding's start: a date, or a time with its UTC offset. */
             weddingDay?: string;
             weddingId?: string;
+        };
+        WebhookEvent: {
+            channel: string;
+            /** Format: date-time */
+            occurredAt: string;
+            payload: unknown;
+            type: string;
+        };
+        WebhookPreview: {
+            events: components["schemas"]["WebhookEvent"][];
+            /** @description Why the webhook, or a part of it, would not be published. */
+            problems?: string[];
+            /** @description True if the webhook would be ignored, or has already published the same events. */
+            unchanged?: boolean;
+            /** @description The types and fields that would not be read. */
+            unknown?: string[];
         };
         WeddingAnswer: {
             /** Format: date-time */
@@ -7431,6 +7501,42 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "preview-dead-letter": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The dead letter's sequence number. */
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["TriedSettings"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WebhookPreview"];
+                };
             };
             /** @description An error */
             default: {

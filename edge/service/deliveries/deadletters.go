@@ -58,7 +58,9 @@ func noLetter(seq uint64) error {
 }
 
 func (svc *Service) listDead(ctx context.Context, in *DeadPage) (*BuriedLetters, error) {
-	found, next, err := svc.selectDead(ctx, in.DeadFilter, in.After, in.Limit)
+	found, next, err := svc.selectDead(ctx, in.DeadFilter, in.After, in.Limit, func(l *event.DeadLetter) bool {
+		return !l.Incoming.Repeat || in.Integration != "" || in.Reason != ""
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -67,6 +69,7 @@ func (svc *Service) listDead(ctx context.Context, in *DeadPage) (*BuriedLetters,
 		l := *b.Letter
 		l.Delivery.Body, l.Event.Payload = json.RawMessage("null"), json.RawMessage("null")
 		l.Event.Originals = nil
+		dropRawBody(&l)
 		svc.maskTexts(l.Delivery.Integration, responseTexts(&l)...)
 		out.Items[i] = BuriedLetter{b.Seq, l}
 	}
@@ -95,8 +98,9 @@ func (svc *Service) deadFilter(f DeadFilter) (func(*event.DeadLetter) bool, erro
 }
 
 // selectDead returns a page of matching dead letters, and the next page's value of after, or 0. Dead letters are large,
-// so it starts with a small batch and doubles the batch size while it needs more matches.
-func (svc *Service) selectDead(ctx context.Context, given DeadFilter, after uint64, limit int) (all []journal.StoredDeadLetter, next uint64, err error) {
+// so it starts with a small batch and doubles the batch size while it needs more matches. unknown selects among the webhooks
+// with unknown names.
+func (svc *Service) selectDead(ctx context.Context, given DeadFilter, after uint64, limit int, unknown func(*event.DeadLetter) bool) (all []journal.StoredDeadLetter, next uint64, err error) {
 	const most = 1000
 	takes, err := svc.deadFilter(given)
 	if err != nil {
@@ -108,7 +112,9 @@ func (svc *Service) selectDead(ctx context.Context, given DeadFilter, after uint
 			return all, 0, err
 		}
 		for _, b := range found {
-			if after = b.Seq; takes(b.Letter) && svc.seesLetter(op.CallerOf(ctx), b.Letter) {
+			after = b.Seq
+			matches := takes(b.Letter) && svc.seesLetter(op.CallerOf(ctx), b.Letter)
+			if matches && (!b.Letter.HasUnknownName() || unknown(b.Letter)) {
 				all = append(all, b)
 			}
 			if len(all) == limit {
@@ -121,21 +127,24 @@ func (svc *Service) selectDead(ctx context.Context, given DeadFilter, after uint
 // findDead reads dead letters. For a caller that is bound to an owner, it queries each of the owner's
 // integrations, to avoid scanning other owners' dead letters.
 func (svc *Service) findDead(ctx context.Context, q journal.DeadQuery) ([]journal.StoredDeadLetter, error) {
-	c := op.CallerOf(ctx)
+	c, ids := op.CallerOf(ctx), []string{q.Integration}
 	switch {
 	case q.Integration != "" && !c.SomeChannels() && !visible.Reachable(svc.cfg.Registry, c, q.Integration):
 		return nil, nil
-	case q.Integration != "" || !c.Bound():
+	case q.Integration == "" && !c.Bound():
 		return svc.cfg.Log.DeadLetters(ctx, q)
+	case q.Integration == "":
+		ids = visible.IntegrationIDs(svc.cfg.Registry, c)
 	}
 	var all []journal.StoredDeadLetter
-	for _, id := range visible.IntegrationIDs(svc.cfg.Registry, c) {
-		q.Integration = id
-		found, err := svc.cfg.Log.DeadLetters(ctx, q)
-		if err != nil {
-			return nil, err
+	for _, q.Integration = range ids {
+		for _, q.Unknown = range []bool{false, true} {
+			found, err := svc.cfg.Log.DeadLetters(ctx, q)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, found...)
 		}
-		all = append(all, found...)
 	}
 	slices.SortFunc(all, func(x, y journal.StoredDeadLetter) int { return cmp.Compare(x.Seq, y.Seq) })
 	return all[:min(len(all), q.Limit)], nil
@@ -183,10 +192,18 @@ func (svc *Service) getDead(ctx context.Context, in *DeadRef) (*BuriedLetter, er
 	if l := b.Letter; visible.HidesAnswers(op.CallerOf(ctx), l.Delivery.Channel) { // the caller may still see why it failed, and replay it
 		l.Delivery.Body, l.Event.Payload = json.RawMessage("null"), json.RawMessage("null")
 	}
+	dropRawBody(b.Letter)
 	if err := svc.maskLetter(b.Letter); err != nil {
 		return nil, err
 	}
 	return &BuriedLetter{b.Seq, *b.Letter}, nil
+}
+
+// dropRawBody removes the second copy of an incoming webhook's body, which only a replay needs.
+func dropRawBody(l *event.DeadLetter) {
+	if l.Incoming != nil {
+		l.Incoming.Raw = nil
+	}
 }
 
 // maskLetter masks the integration's secrets in the request body, the payload and the vendor's responses. An
@@ -214,6 +231,9 @@ func responseTexts(l *event.DeadLetter) []*string {
 	texts := []*string{&l.Detail}
 	for i := range l.Attempts {
 		texts = append(texts, &l.Attempts[i].Detail)
+	}
+	if l.Incoming != nil {
+		texts = append(texts, &l.Incoming.URL)
 	}
 	return texts
 }

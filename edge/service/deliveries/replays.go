@@ -28,6 +28,7 @@ type Replayed struct {
 	Delivery   string `json:"delivery" doc:"The delivery id, which a replay does not change."`
 	Replay     int    `json:"replay" doc:"How many times the delivery has been replayed."`
 	Superseded bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets newer values of everything in it."`
+	Published  bool   `json:"published,omitempty" doc:"True if the dead letter was an incoming webhook, whose events are now in the log."`
 }
 
 // ReplayManyInputBody selects the dead letters to replay.
@@ -64,18 +65,22 @@ func (svc *Service) replayDead(ctx context.Context, in *DeadRef) (_ *Replayed, e
 		return nil, err
 	}
 	owner = visible.OwnerOf(ctx, svc.cfg.Registry, b.Letter.Delivery.Integration)
-	done, err := svc.replay(ctx, in.Seq)
+	done, err := svc.replay(ctx, b)
 	return &done, err
 }
 
-func (svc *Service) replay(ctx context.Context, seq uint64) (Replayed, error) {
+func (svc *Service) replay(ctx context.Context, b *journal.StoredDeadLetter) (Replayed, error) {
+	seq := b.Seq
+	if b.Letter.Incoming != nil {
+		return svc.replayIncoming(ctx, seq)
+	}
 	d, err := svc.cfg.Engine.Replay(ctx, seq)
 	superseded := errors.Is(err, submit.ErrSuperseded)
 	var encode *contract.EncodeError
 	var settings *contract.SettingsError
 	switch {
 	case err == nil, superseded:
-		return Replayed{seq, d.ID, d.Replay, superseded}, nil
+		return Replayed{Seq: seq, Delivery: d.ID, Replay: d.Replay, Superseded: superseded}, nil
 	case errors.Is(err, journal.ErrNotFound):
 		return Replayed{}, noLetter(seq)
 	case errors.As(err, &encode), errors.As(err, &settings), errors.Is(err, contract.ErrUnsupported),
@@ -91,7 +96,9 @@ func (svc *Service) replayMany(ctx context.Context, in *op.Body[ReplayManyInputB
 	if !out.DryRun {
 		defer func() { svc.auditReplays(ctx, in, out.Items, err) }()
 	}
-	found, next, err := svc.selectDead(ctx, in.Body.DeadFilter, in.Body.After, in.Body.Limit)
+	found, next, err := svc.selectDead(ctx, in.Body.DeadFilter, in.Body.After, in.Body.Limit, func(l *event.DeadLetter) bool {
+		return !svc.cfg.Webhooks.Preview(ctx, l, nil).Unchanged // otherwise the vendor's usual extras would fail every replay
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +111,7 @@ func (svc *Service) replayMany(ctx context.Context, in *op.Body[ReplayManyInputB
 	for _, last := range []bool{false, true} { // replay the newest first, so that the engine sees the others as superseded
 		for i := range out.Items {
 			if late[i] == last && !out.DryRun {
-				if err := svc.replayOne(ctx, &out.Items[i]); err != nil {
+				if err := svc.replayOne(ctx, &found[i], &out.Items[i]); err != nil {
 					return nil, err
 				}
 			}
@@ -135,8 +142,8 @@ func superseded(letters []journal.StoredDeadLetter) []bool {
 
 // replayOne replays a dead letter and stores the result in one. It returns only errors that are not specific
 // to this dead letter.
-func (svc *Service) replayOne(ctx context.Context, one *ReplayedOne) error {
-	done, err := svc.replay(ctx, one.Seq)
+func (svc *Service) replayOne(ctx context.Context, b *journal.StoredDeadLetter, one *ReplayedOne) error {
+	done, err := svc.replay(ctx, b)
 	switch one.Superseded = done.Superseded; {
 	case err == nil:
 	case op.ProblemOf(err).Code == problem.ReplayImpossible, op.ProblemOf(err).Code == problem.DeadLetterUnknown:
@@ -210,7 +217,7 @@ func (svc *Service) replayEnd(ctx context.Context, what ReplayedSought) (end Rep
 	}
 	end.Failed = map[string]int{}
 	for after, more := what.After, true; more; {
-		letters, next, err := svc.selectDead(ctx, DeadFilter{}, after, 1000)
+		letters, next, err := svc.selectDead(ctx, DeadFilter{}, after, 1000, func(*event.DeadLetter) bool { return false })
 		if err != nil {
 			return end, err
 		}

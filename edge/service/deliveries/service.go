@@ -8,6 +8,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
@@ -17,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
+	"github.com/wedsync/wedsync/edge/webhook"
 )
 
 // Config holds the service's dependencies.
@@ -26,6 +28,7 @@ type Config struct {
 	Incidents       *incidents.Finder
 	Engine          Engine
 	Log             Log
+	Webhooks        Webhooks
 	Analytics       func() Analytics // returns nil while there is no store
 	AnalyticsStarts func() bool      // the store will be available soon
 	Audit           *op.Audit
@@ -40,6 +43,12 @@ type Engine interface {
 	Explain(ctx context.Context, deliveries []*status.Progress)
 	GiveUp(ctx context.Context, id, delivery string) error
 	Replay(ctx context.Context, seq uint64) (*event.Delivery, error)
+}
+
+// Webhooks is implemented by *webhook.Handler.
+type Webhooks interface {
+	Replay(ctx context.Context, l *event.DeadLetter) error
+	Preview(ctx context.Context, l *event.DeadLetter, conn contract.Connection) webhook.WebhookPreview
 }
 
 // Log is implemented by *journal.Journal.
@@ -65,6 +74,7 @@ type Service struct {
 	DeadLetter  op.Func[DeadRef, BuriedLetter]
 	Replay      op.Func[DeadRef, Replayed]
 	ReplayMany  op.Func[op.Body[ReplayManyInputBody], ReplayedMany]
+	Preview     op.Func[PreviewDeadInput, webhook.WebhookPreview]
 	Discard     op.Action[DeadRef]
 	Find        op.Func[Filter, op.Page[analytics.DeliveryRow]]
 	Get         op.Func[Ref, Traced]
@@ -80,7 +90,8 @@ func New(set *op.Set, cfg Config) *Service {
 	r := set.Under("dead letters")
 	svc.DeadLetters = op.Add(r, "list-dead-letters", "GET /api/dead-letters", svc.listDead, op.Needs(access.DeadRead),
 		"List dead letters, oldest first",
-		op.Details("Request bodies and event payloads are omitted. Get a single dead letter to see them."))
+		op.Details("Request bodies and event payloads are omitted. Get a single dead letter to see them. "+
+			"Of the incoming webhooks with the reason unknown_name, only the first with each name is listed, unless you filter by integration or by reason."))
 	svc.DeadLetter = op.Add(r, "get-dead-letter", "GET /api/dead-letters/{seq}", svc.getDead, op.Needs(access.DeadRead),
 		"Get a dead letter with its event, request body and attempts",
 		op.Details("The integration's secrets are masked. On the planner's channels, the payload and the body require the scope weddings:read."))
@@ -88,7 +99,11 @@ func New(set *op.Set, cfg Config) *Service {
 		"Replay a dead letter, in order and with the same idempotency id", op.Responds(http.StatusAccepted))
 	svc.ReplayMany = op.Add(r, "replay-dead-letters", "POST /api/dead-letters/replay", svc.replayMany, op.Needs(access.DeadReplay),
 		"Replay multiple dead letters, oldest first", op.Responds(http.StatusAccepted),
-		op.Details("Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem."))
+		op.Details("Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem. "+
+			"An incoming webhook is published with its original time. One with the reason unknown_name is left out unless the integration now reads more of it."))
+	svc.Preview = op.Add(r, "preview-dead-letter", "POST /api/dead-letters/{seq}/preview", svc.previewDead, op.Needs(access.DeadRead, access.IntegrationsRead),
+		"Preview the events that the replay of an incoming webhook would publish", op.ReadOnly,
+		op.Details("Nothing is published or stored."))
 	svc.Discard = op.AddAction(r, "discard-dead-letter", "DELETE /api/dead-letters/{seq}", svc.discardDead, op.Needs(access.DeadReplay),
 		"Discard a dead letter")
 

@@ -87,6 +87,7 @@ func (svc *Service) checkIntegration(ctx context.Context, in event.Integration, 
 type Checked struct {
 	ID       string // an existing integration, or "" for a new one
 	Vendor   string // used only for a new integration
+	Channel  string // likewise
 	Settings json.RawMessage
 	Secrets  map[string]event.Secret // override the stored secrets
 }
@@ -109,7 +110,7 @@ func (svc *Service) Check(ctx context.Context, in Checked) ([]problem.Field, err
 		for name, v := range in.Secrets {
 			secrets[name] = []event.Secret{v}
 		}
-		_, err = vendor.Connect(event.Integration{Vendor: in.Vendor, Settings: in.Settings}, secrets)
+		_, err = vendor.Connect(event.Integration{Vendor: in.Vendor, Channel: in.Channel, Settings: in.Settings}, secrets)
 		return connectProblems(err), nil
 	})
 }

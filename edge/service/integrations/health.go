@@ -129,7 +129,7 @@ func (svc *Service) markUnmapped(all []event.Health) {
 	for i := range all {
 		h := &all[i]
 		e, ok := svc.cfg.Registry.Lookup(h.Integration)
-		if !ok || h.State != event.Healthy && h.State != event.Idle {
+		if !ok || e.ReceivesOnly || h.State != event.Healthy && h.State != event.Idle {
 			continue
 		}
 		in := &e.Integration

@@ -38,11 +38,14 @@ type Form struct {
 	values   map[string]json.RawMessage
 	secrets  event.Secrets
 	problems []contract.Problem
+
+	// ReceivesOnly is the result of contract.ReceivesOnly. No field is required then.
+	ReceivesOnly bool
 }
 
 // Open starts to read an integration's settings and secrets.
 func Open(desc *contract.Description, in event.Integration, secrets event.Secrets) *Form {
-	f := &Form{desc: desc, values: map[string]json.RawMessage{}, secrets: secrets}
+	f := &Form{desc: desc, values: map[string]json.RawMessage{}, secrets: secrets, ReceivesOnly: contract.ReceivesOnly(&in)}
 	f.readObject(in.Settings)
 	f.rejectUnknown("settings.", maps.Keys(f.values), desc.Settings)
 	f.rejectUnknown("secrets.", maps.Keys(secrets), desc.Secrets)
@@ -108,7 +111,7 @@ func (f *Form) Done(c contract.Connection) (contract.Connection, error) {
 func (f *Form) Decode(name, kind string, into any) (given bool) {
 	raw, ok := f.values[name]
 	if !ok || string(raw) == "null" {
-		if field := Find(f.desc.Settings, name); field.Required {
+		if field := Find(f.desc.Settings, name); field.Required && !f.ReceivesOnly {
 			f.Problem("settings."+name, "is required: "+field.Help)
 		}
 		return false
@@ -131,7 +134,7 @@ func (f *Form) Text(name string) string {
 	}
 	s = strings.TrimSpace(s)
 	switch {
-	case s == "" && field.Required:
+	case s == "" && field.Required && !f.ReceivesOnly:
 		f.Problem("settings."+name, "is empty: "+field.Help)
 	case strings.ContainsFunc(s, plain.IsControl):
 		f.Problem("settings."+name, "contains a control character")
@@ -249,7 +252,7 @@ func (f *Form) Secret(name string, check func(string) string) []event.Secret {
 		}
 		values = append(values, event.SecretOf(v))
 	}
-	if field := Find(f.desc.Secrets, name); len(values) == 0 && field.Required {
+	if field := Find(f.desc.Secrets, name); len(values) == 0 && field.Required && !f.ReceivesOnly {
 		f.Problem("secrets."+name, "is required: "+field.Help)
 	}
 	return values

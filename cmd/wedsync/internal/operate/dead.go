@@ -10,13 +10,15 @@ import (
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/export"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
+	"github.com/wedsync/wedsync/edge/webhook"
 )
 
 // DeadCmd is "wedsync dead".
 type DeadCmd struct {
-	List    deadListCmd    `cmd:"" default:"withargs" help:"List dead letters, oldest first."`
+	List    deadListCmd    `cmd:"" default:"withargs" help:"List dead letters, oldest first. Without --integration or --reason, only the first webhook with each unknown name is listed."`
 	Show    deadShowCmd    `cmd:"" help:"Show a dead letter with its event, request body and attempts."`
-	Replay  deadReplayCmd  `cmd:"" help:"Send dead letters again, in order and with their original idempotency IDs."`
+	Preview deadPreviewCmd `cmd:"" help:"Show what the replay of an incoming webhook would publish."`
+	Replay  deadReplayCmd  `cmd:"" help:"Send dead letters again, in order and with their original idempotency IDs. Incoming webhooks are published with their original time."`
 	Discard deadDiscardCmd `cmd:"" help:"Delete dead letters permanently."`
 }
 
@@ -66,6 +68,32 @@ type deadShowCmd struct {
 
 func (c deadShowCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	return node.Response(node.Raw.GetDeadLetter(ctx, c.Seq, nil)).Show(p)
+}
+
+type deadPreviewCmd struct {
+	cli.NodeFlags
+	Seq      uint64 `arg:"" help:"Sequence number, as shown by \"wedsync dead\"."`
+	Incoming string `help:"Try this expression in place of the integration's setting; @FILE reads it from a file, - from standard input." placeholder:"EXPRESSION"`
+}
+
+func (c deadPreviewCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer) error {
+	expression, err := readArgument(c.Incoming, w.Stdin)
+	if err != nil {
+		return err
+	}
+	response := node.Response(node.Raw.PreviewDeadLetter(ctx, c.Seq, api.TriedSettings{Incoming: string(expression)}, nil))
+	return cli.Render(p, response, func(preview webhook.WebhookPreview) error {
+		for _, ev := range preview.Events {
+			p.Say("%s  %s  %s", ev.Channel, ev.Type, cli.Plain(string(ev.Payload)))
+		}
+		for _, problem := range preview.Problems {
+			p.Say("not published: %s", cli.Plain(problem))
+		}
+		for _, name := range preview.Unknown {
+			p.Say("not read: %s", cli.Plain(name))
+		}
+		return nil
+	})
 }
 
 type deadReplayCmd struct {

@@ -3,6 +3,7 @@ package operate
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -203,7 +204,13 @@ func (c integrationsHealthCmd) Run(ctx context.Context, node *cli.Client, p cli.
 	if err != nil {
 		return err
 	}
-	return cli.List(p, []event.Health{one}, head, row)
+	if err := cli.List(p, []event.Health{one}, head, row); err != nil || one.Inbox == nil {
+		return err
+	}
+	for _, u := range one.Inbox.Unknown {
+		p.Note(fmt.Sprintf("not read: %s (first seen %s, %d kept)", u.Name, cli.Timestamp(u.FirstAt), u.Kept))
+	}
+	return nil
 }
 
 type vendorsCmd struct {

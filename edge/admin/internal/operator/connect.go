@@ -86,13 +86,15 @@ func pathVendor(v *site.Visit) (contract.Description, error) {
 }
 
 func (h *Handler) checkNew(v *site.Visit, d contract.Description) (templ.Component, error) {
-	return checkForm(v, d, integrations.Checked{Vendor: d.Vendor})
+	return checkForm(v, d, integrations.Checked{Vendor: d.Vendor, Channel: channelOf(v)})
 }
+
+func channelOf(v *site.Visit) string { return strings.TrimSpace(v.PostFormValue("channel")) }
 
 // create validates the form and stores a paused integration.
 func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component, error) {
 	settings, secrets := integrations.SettingsOf(v.PostForm, d.Settings), integrations.SecretsOf(v.PostForm, d.Secrets)
-	wrong, err := v.Integrations.Check(v.Context(), integrations.Checked{Vendor: d.Vendor, Settings: settings, Secrets: secrets})
+	wrong, err := v.Integrations.Check(v.Context(), integrations.Checked{Vendor: d.Vendor, Channel: channelOf(v), Settings: settings, Secrets: secrets})
 	if err != nil {
 		return nil, err
 	}
@@ -107,11 +109,16 @@ func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component
 	if !everybody && len(owner) == 0 && !v.Caller().Bound() {
 		return nil, site.WrongField(problem.FieldInvalid, "owner", "enter the supplier's ID, such as 42, or choose to send the events of all suppliers")
 	}
+	receivesOnly := contract.ReceivesOnly(&event.Integration{Vendor: d.Vendor, Channel: channelOf(v), Settings: settings})
+	pause := &event.Pause{Reason: site.BeingConnected, By: v.Caller().Actor(), At: v.Now().UTC()}
+	if receivesOnly { // there is nothing to test or to map
+		pause = nil
+	}
 	made, err := v.Integrations.Create(op.WithFormToken(v.Context(), v.PostFormValue("form")), op.BodyOf(integrations.Integration{
 		Name: strings.TrimSpace(v.PostFormValue("name")), Vendor: d.Vendor, Category: cmp.Or(d.Category, event.Category(strings.TrimSpace(v.PostFormValue("category")))),
-		Owner: owner, Everybody: everybody, Settings: settings, Channel: strings.TrimSpace(v.PostFormValue("channel")),
+		Owner: owner, Everybody: everybody, Settings: settings, Channel: channelOf(v),
 		Unencrypted: v.PostFormValue("unencrypted") != "",
-		Paused:      &event.Pause{Reason: site.BeingConnected, By: v.Caller().Actor(), At: v.Now().UTC()},
+		Paused:      pause,
 	}))
 	if err != nil {
 		return nil, err
@@ -120,6 +127,9 @@ func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component
 		if _, err := v.Integrations.SetSecrets(v.Context(), integrations.SecretsInput{ID: made.ID, Body: secrets}); err != nil {
 			return nil, err
 		}
+	}
+	if receivesOnly {
+		return site.GoTo(site.IntegrationURL(made.ID)), nil
 	}
 	return site.GoTo(connectPath + "/" + made.ID), nil
 }

@@ -33,6 +33,9 @@ func (h *Handler) routeDead(s *site.Router) {
 	s.Act(site.DeadPath+"/{seq}/discard", site.About(seqOf, func(v *site.Visit, seq uint64) (templ.Component, error) {
 		return letterDiscarded(), v.Deliveries.Discard(v.Context(), deliveries.DeadRef{Seq: seq})
 	}))
+	s.Act(site.DeadPath+"/{seq}/preview", site.About(seqOf, func(v *site.Visit, seq uint64) (templ.Component, error) {
+		return previewIncoming(v, seq, strings.TrimSpace(v.PostFormValue("incoming")))
+	}))
 	s.Act(site.DeadPath+"/plan", h.previewReplay)
 	s.Act(site.DeadPath+"/replay", h.replayStep)
 	s.Act(site.DeadPath+"/end", h.replayEnd)
@@ -110,9 +113,23 @@ func (h *Handler) deadLetter(v *site.Visit, seq uint64) (_ site.Screen, err erro
 	d := &x.Letter.Delivery
 	x.name, x.couple = site.NameOrID(v.Titles(), d.Integration), v.Couple(d.WeddingID, d.Integration)
 	x.vendor = site.VendorName(d.Vendor)
+	if x.Letter.Incoming != nil {
+		in, _ := v.Integrations.Get(v.Context(), integrations.Ref{ID: d.Integration}) // the preview shows any error
+		preview, err := previewIncoming(v, seq, "")
+		return site.Screen{Title: "Incoming webhook", Body: incomingBody(v, &x, integrations.SettingTexts(in.Settings)["incoming"], preview)}, err
+	}
 	x.preview = previewOf(v, d.Integration, d.Channel, x.Letter.EventSeq, "With the current mappings and settings, this event would not be sent: ")
 	x.effect = replayEffectsOf(v, map[string]int{d.Integration: 1})[0]
 	return site.Screen{Title: d.EventType, Body: deadLetterBody(v, &x)}, nil
+}
+
+// previewIncoming shows what a kept webhook would publish with an expression, or with the current settings if that is empty.
+func previewIncoming(v *site.Visit, seq uint64, expression string) (templ.Component, error) {
+	p, err := v.Deliveries.Preview(v.Context(), deliveries.PreviewDeadInput{DeadRef: deliveries.DeadRef{Seq: seq}, Body: deliveries.TriedSettings{Incoming: expression}})
+	if failed := problem.Of(err); failed.Code == problem.FieldInvalid || failed.Code == problem.ScopeMissing {
+		p.Problems, err = []string{failed.Detail}, nil
+	}
+	return incomingPreview(&p), err
 }
 
 // attempts converts the dead letter's attempts for attemptsTable.

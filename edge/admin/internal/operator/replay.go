@@ -261,6 +261,9 @@ func deadWords(l *event.DeadLetter) string {
 	if words := site.ReasonWords(l.Reason); words != "" {
 		return words
 	}
+	if l.Incoming != nil {
+		return "The webhook had a valid signature, but was refused. Fix the integration's settings, then replay it."
+	}
 	if code, ok := strings.CutPrefix(l.Reason, "http_"); ok {
 		return "The vendor responded with HTTP " + code + " and retrying will not help. Fix the reported problem, then replay the delivery."
 	}

@@ -53,8 +53,16 @@ const (
 
 // countDead counts the failed deliveries that have not been replayed or discarded.
 func countDead(v *Visit) (int, error) {
+	if !v.Caller().Limited() { // the list would have to read past the webhooks with unknown names
+		counts, err := v.Deliveries.DeadCounts(v.Context())
+		var sum uint64
+		for _, n := range counts {
+			sum += n
+		}
+		return int(min(sum, deadCounted)), err
+	}
 	letters, err := v.Deliveries.DeadLetters(v.Context(), deliveries.DeadPage{Limit: deadCounted})
-	return len(letters.Items), err
+	return len(slices.DeleteFunc(letters.Items, func(l deliveries.BuriedLetter) bool { return l.Letter.HasUnknownName() })), err
 }
 
 // around returns the live parts that all pages share. They must not identify the signed-in user.

@@ -109,6 +109,8 @@ func ReasonWords(reason string) string {
 		event.ReasonCeiling:         "The account's messages for the day, or the agency's share of them, were used up. Replay the delivery after midnight UTC, or after raising the account's limits.perDay.",
 		event.ReasonBudget:          "This supplier or agency had used up the day's messages through your accounts. Replay the delivery after midnight UTC, or raise owners.messagesPerDay.",
 		event.ReasonUnsupported:     "The vendor does not support this event type.",
+		event.ReasonReceiveOnly:     "The integration has no URL, so it only receives webhooks.",
+		event.ReasonUnknownName:     "The webhook has a type or a field that the integration does not read. If the vendor has renamed it, set the incoming expression, then replay the webhook.",
 		event.ReasonEcho:            "The event came from this same integration.",
 		event.ReasonLoop:            "The event was caused by an earlier event that passed through this integration.",
 		event.ReasonHops:            "The event is at the end of too long a chain of events.",

@@ -1,0 +1,189 @@
+package webhook
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/event/origin"
+	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+const (
+	// maxKeptBytes limits the body of a webhook that becomes a dead letter.
+	maxKeptBytes = 1 << 20
+	// keptBytesPerDay limits the dead letters that a node adds for an integration's refused webhooks, and again for those with
+	// unknown names. Failed deliveries need the room too.
+	keptBytesPerDay = 8 << 20
+)
+
+// inboundRecipient is the recipient in the dead letter of a webhook. No mapping can name it, so no release sends the letter to a vendor.
+const inboundRecipient = "(wedsync)"
+
+// keep stores a webhook as a dead letter if it was refused, or has unknown names. a and failure are its outcome. keep fails only if
+// the sender should try again.
+func (h *Handler) keep(ctx context.Context, c *call, v *verified, got *decoded, a *response, failure error) error {
+	if a != nil && len(a.unusable) > 0 {
+		got.Unknown = slices.Compact(slices.Sorted(slices.Values(append(a.unusable, got.Unknown...))))
+	}
+	reason, detail := faultOf(got, a, failure)
+	if reason == "" || h.cfg.DeadLetters == nil || len(got.Signals) > 0 { // signals have had their effect, and may hold tokens
+		return nil
+	}
+	if _, mail := v.conn.(contract.RawReceiver); mail && !v.channelEvent { // anyone can send a mail
+		return nil
+	}
+	if reason == event.ReasonUnknownName && h.isRoutine(c, got.Unknown) {
+		return nil
+	}
+	l := h.letterOf(ctx, c, v, got, a)
+	l.Reason, l.Detail = reason, detail
+	err := h.addOnce(journal.Patient(ctx), c, l, got.Unknown)
+	if errors.Is(err, journal.ErrUnavailable) || errors.Is(err, journal.ErrClosed) {
+		return logFailed(err)
+	}
+	if err != nil {
+		h.audit(c, "not_kept", err.Error())
+	}
+	return nil
+}
+
+// faultOf returns the reason why a webhook should be kept, or "". The sender repeats a webhook that has met a server error.
+func faultOf(got *decoded, a *response, failure error) (reason, detail string) {
+	switch {
+	case failure != nil:
+		if p := problem.Of(failure); p.Status < http.StatusInternalServerError {
+			return p.Code, p.Detail
+		}
+	case len(a.Refused) > 0:
+		first := a.Refused[0]
+		return first.Code, fmt.Sprintf("%d of %d messages were refused; message %d: %s", len(a.Refused), len(got.Messages), first.Message+1, first.Detail)
+	case len(got.Unknown) > 0:
+		return event.ReasonUnknownName, fmt.Sprintf("%.1000s", strings.Join(got.Unknown, ", "))
+	}
+	return "", ""
+}
+
+// addOnce stores a dead letter within the limits, unless an earlier attempt of its sender has led to one.
+func (h *Handler) addOnce(ctx context.Context, c *call, l *event.DeadLetter, unknown []string) error {
+	d := &l.Delivery
+	if c.replayed == nil {
+		if _, err := h.cfg.Seen.Get(ctx, d.ID); !errors.Is(err, journal.ErrNotFound) {
+			return err
+		}
+	}
+	if l.HasUnknownName() {
+		keep, first := h.recordUnknown(c, unknown)
+		if !keep {
+			return nil
+		}
+		l.Incoming.Repeat = !first
+	}
+	if len(d.Body) > maxKeptBytes || len(l.Incoming.Raw) > maxKeptBytes {
+		return fmt.Errorf("the body is larger than %d bytes", maxKeptBytes)
+	}
+	const kib = 1 << 10
+	budget := fmt.Sprint(c.id, " ", l.HasUnknownName())
+	if ok, _ := h.kept.Allow(budget, keptBytesPerDay/kib, c.now); !ok {
+		return fmt.Errorf("the integration has reached its limit of %d bytes of kept webhooks per day", keptBytesPerDay)
+	}
+	h.kept.Add(budget, keptBytesPerDay/kib, (len(d.Body)+len(l.Incoming.Raw))/kib, 0, c.now)
+	if err := h.cfg.DeadLetters.KeepWebhook(ctx, l); err != nil {
+		return err
+	}
+	_, err := h.cfg.Seen.Put(ctx, d.ID, []byte("0"))
+	return err
+}
+
+// letterOf returns a webhook's dead letter, without the reason.
+func (h *Handler) letterOf(ctx context.Context, c *call, v *verified, got *decoded, a *response) *event.DeadLetter {
+	request := &event.IncomingWebhook{ID: v.id, URL: v.URL, ChannelEvent: v.channelEvent, Header: map[string]string{}}
+	if reader, ok := v.conn.(contract.HeaderReader); ok {
+		for _, name := range reader.DecodedHeaders() {
+			request.Header[name] = fmt.Sprintf("%.*s", event.MaxIDBytes+1, v.Header.Get(name))
+		}
+	}
+	if a != nil {
+		request.Published = make([]string, len(got.Messages))
+		copy(request.Published, h.hashes(ctx, v))
+		for _, refused := range a.Refused {
+			request.Published[refused.Message] = ""
+		}
+	}
+	body, err := event.Encode(json.RawMessage(v.Body))
+	if err != nil {
+		body, _ = json.Marshal(string(v.Body)) // a string cannot fail
+	}
+	if !slices.Equal(body, v.Body) { // duplicates are recognized by the exact bytes
+		request.Raw = slices.Clone(v.Body)
+	}
+	ev, replays := h.subjectOf(c, v, got), 0
+	if c.replayed != nil {
+		ev.AcceptedAt, replays = c.replayed.Event.AcceptedAt, c.replayed.Delivery.Replay+1
+	}
+	return &event.DeadLetter{
+		V: event.Version, Incoming: request, Event: ev, DiedAt: c.now.UTC(), Attempts: []event.Attempt{},
+		Delivery: event.Delivery{
+			V: event.Version, ID: letterID(v, request.Header),
+			Kind: origin.KindIncoming, Recipient: inboundRecipient, Integration: c.id, Vendor: v.in.Vendor, Category: v.in.Category, Body: body,
+			EventType: ev.Type, Channel: ev.Channel, WeddingID: ev.WeddingID, AcceptedAt: ev.AcceptedAt, RoutedAt: ev.AcceptedAt, Replay: replays,
+		},
+	}
+}
+
+// letterID is the same for all attempts to send a webhook. As in [Handler.identify], only a sender with IDs may renew the timestamp.
+func letterID(v *verified, header map[string]string) string {
+	body := v.Body
+	if v.id != "" || len(header) > 0 {
+		body = withoutTimestamp(body)
+	}
+	return eventID(v.in.ID, fmt.Sprintf("kept\x00%s\x00%v\x00%s", v.id, header, body))
+}
+
+// subjectOf returns what is known about the event that a webhook was meant to produce. Filters, access and erasure use it.
+func (h *Handler) subjectOf(c *call, v *verified, got *decoded) event.Event {
+	var stated struct {
+		Type string `json:"type"`
+	}
+	if _ = json.Unmarshal(v.Body, &stated); event.CheckType(stated.Type) != nil { // the body may have any shape
+		stated.Type = ""
+	}
+	about := decoded{channel: got.channel, Reception: contract.Reception{Messages: []event.Message{{}}}}
+	if len(got.Messages) == 1 {
+		about.Messages = got.Messages
+	}
+	m := &about.Messages[0]
+	ev := event.Event{
+		V: event.Version, Type: fmt.Sprintf("%.64s", cmp.Or(m.Type, stated.Type)), Payload: json.RawMessage("null"), Source: event.WebhookSource + c.id,
+		Author: v.in.Principal(), OccurredAt: c.admittedAt.UTC(), AcceptedAt: c.admittedAt.UTC(),
+	}
+	if d, err := h.draft(c, v.in, &about, 0); err == nil && event.CheckChannel(d.Channel) == nil {
+		ev.Channel = d.Channel
+	}
+	named := event.Event{Channel: ev.Channel, Payload: m.Payload, WeddingID: weddingOf(v.in, ev.Channel, m)}
+	if id := named.Wedding(nil); len(id) <= event.MaxIDBytes {
+		ev.WeddingID = id
+	}
+	return ev
+}
+
+// hashes returns a hash of each message of a webhook, or "" for one that cannot be read.
+func (h *Handler) hashes(ctx context.Context, v *verified) []string {
+	got, _ := h.decode(ctx, v, nil) // without messages after an error
+	all := make([]string, len(got.Messages))
+	for i, m := range got.Messages {
+		if m.Err == nil {
+			all[i] = hex.EncodeToString(shortHash(append([]byte(m.Type), m.Payload...)))
+		}
+	}
+	return all
+}
