@@ -48,8 +48,9 @@ func TestUnusualTokenTimes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			claims["sub"], claims["channel"] = "guest", channel
+			claims["sub"] = "guest"
 			c := dialConnected(t, n, sign(t, claims, key))
+			claims["channel"] = channel
 			c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"token":%q}`, channel, sign(t, claims, key)))
 			for range 3 { // fails if the connection was closed
 				c.ok(`"unsubscribe":{"channel":"nothing"}`)
