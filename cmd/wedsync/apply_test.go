@@ -372,6 +372,15 @@ func TestMappingsAreManagedByCommand(t *testing.T) {
 	if out := d.do("mappings"); !strings.Contains(out, "large") || !strings.Contains(out, "payload.guests > 100") || !strings.Contains(out, "Timeline changes to 42") {
 		t.Errorf("list:\n%s", out)
 	}
+	d.do("mappings", "put", "forms", "--pattern=form:*", "--role=caterer", "--role=wine bar")
+	if out := d.do("mappings"); !strings.Contains(out, "participants (caterer, wine bar)") {
+		t.Errorf("list with a target for the participants:\n%s", out)
+	}
+	d.do("mappings", "put", "forms", "--participants")
+	m = event.Mapping{}
+	if d.read(&m, "mappings", "show", "forms"); len(m.Targets) != 1 || !m.Targets[0].Participants || m.Targets[0].Roles != nil {
+		t.Errorf("changed to %+v", m)
+	}
 	d.do("mappings", "put", "large", "--name=Large weddings")
 	if out := d.do("mappings"); !strings.Contains(out, "Large weddings") || strings.Contains(out, "Timeline changes to 42") {
 		t.Errorf("list with a name:\n%s", out)

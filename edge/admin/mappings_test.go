@@ -201,3 +201,21 @@ func TestAuditPageWithoutClickHouse(t *testing.T) {
 		t.Errorf("without ClickHouse: %d %s", got.status, got.body)
 	}
 }
+
+func TestTheMappingFormTargetsTheParticipants(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	b := n.signedIn(t, adminKey)
+	form := url.Values{"id": {"forms"}, "pattern": {"form:*"}, "kind": {"participants", "participants"}, "to": {" caterer, wine bar,", ""}}
+	if made := b.post("/admin/mappings/save", form, htmx()...); made.status != http.StatusOK || len(n.registry.Mappings()) != 1 {
+		t.Fatalf("made: %d %s", made.status, made.body)
+	}
+	got := n.registry.Mappings()[0].Targets
+	if !got[0].Participants || !slices.Equal(got[0].Roles, []string{"caterer", "wine bar"}) || !got[1].Participants || got[1].Roles != nil {
+		t.Errorf("stored: %+v", got)
+	}
+	page := b.get("/admin/mapping/forms").body
+	if !strings.Contains(page, `value="caterer, wine bar"`) || strings.Count(page, `value="participants" selected`) != 2 {
+		t.Errorf("the editor does not show the targets: %s", page)
+	}
+}

@@ -3217,13 +3217,19 @@ type SyncProfilesInputBody struct {
 
 // Target defines model for Target.
 type Target struct {
-	Category    string           `json:"category,omitzero"`
-	Critical    []string         `json:"critical,omitzero"`
-	Digest      *Digest          `json:"digest,omitzero"`
-	Integration string           `json:"integration,omitzero"`
-	QuietHours  *ZonedQuietHours `json:"quietHours,omitzero"`
-	Recipients  []string         `json:"recipients,omitzero"`
-	Types       []string         `json:"types,omitzero"`
+	Category    string   `json:"category,omitzero"`
+	Critical    []string `json:"critical,omitzero"`
+	Digest      *Digest  `json:"digest,omitzero"`
+	Integration string   `json:"integration,omitzero"`
+
+	// Participants Publishes the event on the channel of each participant of its wedding.
+	Participants bool             `json:"participants,omitzero"`
+	QuietHours   *ZonedQuietHours `json:"quietHours,omitzero"`
+	Recipients   []string         `json:"recipients,omitzero"`
+
+	// Roles Restricts participants to those with one of these roles. Default: all.
+	Roles []string `json:"roles,omitzero"`
+	Types []string `json:"types,omitzero"`
 }
 
 // TestInputBody defines model for TestInputBody.
