@@ -66,7 +66,7 @@ build: deps-go ## Build bin/wedsync
 
 demo run: OPTIONAL := yes
 
-demo: build deps-clickhouse ## Run the four wedding scenes through a real node and count what arrived
+demo: build deps-clickhouse ## Run the five wedding scenes through a real node and count what arrived
 	exec $(BIN) demo $(ARGS)
 
 demo-cluster: build deps-clickhouse ## Run four nodes and kill the log's leader during a change (ARGS=--serve keeps them up)

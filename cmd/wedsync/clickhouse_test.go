@@ -27,7 +27,7 @@ import (
 // eraseDemo erases the demo's couple and checks that only anonymous totals and the other wedding remain.
 func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	t.Helper()
-	const couple, otherMails = "cpl_7Qm2x", 3 // the first scene sends mails about another wedding
+	const couple, otherDeliveries = "cpl_7Qm2x", 5 // the first and the last scene are about another wedding
 	var seen, erased eraseResult
 	retried := false // the counts of a retried request omit what the earlier attempts removed
 	for _, run := range []struct {
@@ -40,7 +40,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 		}
 		retried = strings.Contains(got.errors, retriedWarning)
 	}
-	least := int(total - otherMails)
+	least := int(total - otherDeliveries)
 	if !seen.Removed.none() || seen.Left.Events == 0 || seen.Left.Rows < least {
 		t.Errorf("the dry run removed %+v and found %+v", seen.Removed, seen.Left)
 	}
@@ -55,7 +55,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	}
 	var report analytics.SLOReport
 	out := wedsync(t, "slo", "--json", "--since=1h", "--by=wedding", "--addr", addr, "--data", data)
-	if err := json.Unmarshal([]byte(out.out), &report); err != nil || len(report.Rows) != 1 || report.Rows[0].Total != otherMails {
+	if err := json.Unmarshal([]byte(out.out), &report); err != nil || len(report.Rows) != 1 || report.Rows[0].Total != otherDeliveries {
 		t.Errorf("after it slo reports %s, %v", out.out, err)
 	}
 	out = wedsync(t, "slo", "--json", "--since=1h", "--addr", addr, "--data", data)
@@ -81,11 +81,11 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 		t.Fatalf("%+v: %v", got, err)
 	}
 	// One delivery is dead-lettered and then replayed, so it counts as delivered.
-	want := demo.Result{Scenes: 4, Passed: 4, Events: 13, Deliveries: 28, Delivered: 28, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
+	want := demo.Result{Scenes: 5, Passed: 5, Events: 13, Deliveries: 28, Delivered: 28, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
 	if result != want || !strings.HasPrefix(result.ClickHouse, "26.") {
 		t.Errorf("result = %+v, want %+v", result, want)
 	}
-	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "First look: 14:30 (was 13:30)", "signature_invalid", "breaker", "dead letter", "older change loses", "guests-email", "3 of 4 have confirmed", "The planner also gets them"} {
+	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "First look: 14:30 (was 13:30)", "signature_invalid", "breaker", "dead letter", "older change loses", "guests-email", "3 of 4 have confirmed", "The planner also gets them", "her dashboard shows it live"} {
 		if !strings.Contains(got.out, text) {
 			t.Errorf("the demo's output does not mention %q", text)
 		}
@@ -98,9 +98,9 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 	defer stop()
 	addr, ended := serving(ctx, t, "--data", data, "--clickhouse=embedded", "--name=demo")
 	waitComponent(t, addr, "clickhouse", "")
-	// The last scene adds four systems, four mails, of which one bounces, the SMS that replaces it, and the reply to the planner.
-	// The DJ's reminder repeats what he has, so it does not count.
-	total := result.Deliveries + 10
+	// The fourth scene adds four systems, four mails, of which one bounces, the SMS that replaces it, and the reply to the planner.
+	// The DJ's reminder repeats what he has, so it does not count. The form goes to the participants, and then to one mailbox.
+	total := result.Deliveries + 12
 	testkit.Eventually(t, "the SLO to count the demo's deliveries", func() (string, bool) {
 		var report analytics.SLOReport
 		out := wedsync(t, "slo", "--json", "--since=1h", "--addr", addr, "--data", data)

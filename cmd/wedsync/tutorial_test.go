@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -25,6 +27,7 @@ func TestDocumentsAsWritten(t *testing.T) {
 	}{
 		"tutorial": {"../../docs/start/tutorial.md", []testkit.Part{"curl", testkit.ClickHouse}},
 		"api":      {"../../docs/build/api.md", []testkit.Part{"curl", "openssl", testkit.ClickHouse}},
+		"channels": {"../../docs/build/channels.md", []testkit.Part{testkit.NodeJS}},
 		"connect":  {"../../docs/integrate/connect.md", []testkit.Part{"curl"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -32,15 +35,28 @@ func TestDocumentsAsWritten(t *testing.T) {
 			testkit.Integration(t)
 			testkit.Need(t, page.needs...)
 			commands := readDocCommands(t, page.path)
-			if len(commands) < 10 {
+			if len(commands) < 7 {
 				t.Fatalf("found only %d commands in the page", len(commands))
 			}
-			for i, got := range newShell(t).paste(commands) {
+			s := newShell(t)
+			s.installLibrary()
+			for i, got := range s.paste(commands) {
 				if c := commands[i]; !c.pattern().MatchString(normalizeSpace(got)) {
 					t.Errorf("line %d:\n%s\nprinted\n%s\nwant\n%s", c.line, c.command, got, strings.Join(c.output, "\n"))
 				}
 			}
 		})
+	}
+}
+
+// installLibrary makes the package @wedsync/client available. The shell's node_modules is shared, but Node.js also searches the parent
+// directory.
+func (s *shell) installLibrary() {
+	s.t.Helper()
+	scope := filepath.Join(filepath.Dir(s.dir), "node_modules", "@wedsync")
+	source, err := filepath.Abs("../../edge/client/js")
+	if err := errors.Join(err, os.MkdirAll(scope, 0o700), os.Symlink(source, filepath.Join(scope, "client"))); err != nil {
+		s.t.Fatal(err)
 	}
 }
 

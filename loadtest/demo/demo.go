@@ -83,6 +83,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 			s.within(ctx, s.verify),
 			// This scene follows the count, because its bounce is meant to fail and its reminders depend on timing.
 			s.play(ctx, "Confirmations", "does everybody know the new date?", s.confirmations),
+			s.play(ctx, "Form", "a guest's answers reach the wedding's suppliers", s.form),
 		)
 	}); err != nil {
 		return Result{}, fmt.Errorf("demo: setup: %w", err)

@@ -1,4 +1,4 @@
-// Package demo plays four wedding scenes against a running node. The couple and the viewer are real WebSocket
+// Package demo plays five wedding scenes against a running node. The couple and the viewer are real WebSocket
 // clients; the couple uses the JavaScript SDK if Node.js is installed. The vendors are the simulators from
 // package vendors. All traffic uses the node's public endpoints. The demo prints each step as it happens, and
 // counts events when they arrive, not when they are sent.
