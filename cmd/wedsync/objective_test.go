@@ -102,4 +102,12 @@ func TestSceneThreeNodesCountUpdatesEverywhere(t *testing.T) {
 		out := d.do("incidents")
 		return out, strings.Contains(out, "failing")
 	})
+
+	// A form that is published on every node reaches the participant's mailbox once.
+	must(nodes[0].Registry.PutMapping(t.Context(), event.Mapping{ID: "forms", Pattern: "form:*", Targets: []event.Target{{Participants: true}}}))
+	for range nodes {
+		must(next().Publish(t.Context(), api.Event{ID: "form", Channels: []string{"form:menu"}, Type: "form.submitted", Payload: json.RawMessage(`{"coupleId":"w5"}`)}))
+	}
+	await("SELECT channel, count() FROM deliveries WHERE event_type = 'form.submitted' AND outcome = 'delivered' GROUP BY channel ORDER BY channel",
+		"('form:menu',1) ('supplier:dashboard:s5',1)")
 }

@@ -35,12 +35,13 @@ type bystander struct {
 	client   *wsclient.Client
 
 	notes, edits, chat *feed
+	forms              *feed // nil unless the disturbance has forms
 	requests, refused  atomic.Int64
 	reported           sync.Map // its keys are the kinds of failure that have been reported
 }
 
 // newBystander sets the bystander up, and checks that each kind of request arrives.
-func newBystander(s *stage) *bystander {
+func newBystander(s *stage, d disturbance) *bystander {
 	owner := map[string]string{"supplierId": bystanderID}
 	b := &bystander{
 		stage:    s,
@@ -49,6 +50,10 @@ func newBystander(s *stage) *bystander {
 		notes:    s.newFeed("notes at her webhook", noteMark),
 		edits:    s.newFeed("edits at her webhook", editMark),
 		chat:     s.newFeed("chat", chatMark),
+	}
+	if d.forms {
+		b.forms = s.newFeed("forms at her webhook", formMark)
+		s.mapForms()
 	}
 	b.connectWebhook(owner)
 	b.connectClient()
@@ -72,6 +77,9 @@ func (b *bystander) connectWebhook(owner map[string]string) {
 	b.host = b.newVendor(vendors.Config{Keep: 1, Notify: func(r vendors.Receipt) {
 		b.notes.receive(r.Body)
 		b.edits.receive(r.Body)
+		if b.forms != nil {
+			b.forms.receive(r.Body)
+		}
 	}})
 	in, secrets := b.host.Integration(bystanderWebhook)
 	in.Owner = owner
@@ -108,14 +116,23 @@ func (a activity) pending() bool {
 }
 
 func (b *bystander) activities() []activity {
-	return []activity{
+	all := []activity{
 		{b.publishNote, []*feed{b.notes}},
 		{b.editPlace, []*feed{b.edits, b.mailbox}},
 		{b.sendChat, []*feed{b.chat}},
 	}
+	if b.forms != nil {
+		all = append(all, activity{b.submitForm, []*feed{b.forms}})
+	}
+	return all
 }
 
-func (b *bystander) feeds() []*feed { return []*feed{b.notes, b.edits, b.mailbox, b.chat} }
+func (b *bystander) feeds() (all []*feed) {
+	for _, a := range b.activities() {
+		all = append(all, a.feeds...)
+	}
+	return all
+}
 
 func (b *bystander) longestWait() (longest time.Duration) {
 	for _, f := range b.feeds() {

@@ -14,6 +14,7 @@ type disturbance struct {
 	name     string
 	cluster  bool     // it also runs on three nodes, because their behavior can differ
 	outbox   bool     // the product has an outbox, through which the planner's edits come
+	forms    bool     // the bystander also gets forms, through the target for the participants
 	proxy    bool     // the nodes have a proxy that is down, which only the bystander's hosts bypass
 	files    int      // the nodes' limit on open files, if it is lowered
 	settings []string // as for --set
@@ -42,6 +43,9 @@ func disturbances() []disturbance {
 		}},
 		{name: "fast vendors, her key", start: func(s *stage) trouble {
 			return s.burst(s.product, s.webhooks(vendors.Fault{}), notes{count: 500, channels: 10})
+		}},
+		{name: "forms for participants", forms: true, start: func(s *stage) trouble {
+			return s.formBurst(size(200, 500))
 		}},
 		{name: "slow vendors", cluster: true, settings: fewSlots, start: func(s *stage) trouble {
 			return s.burst(s.stranger, s.webhooks(slow), notes{count: size(200, 500)})

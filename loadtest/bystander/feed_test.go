@@ -18,6 +18,7 @@ const (
 	noteMark mark = "Note"
 	editMark mark = "Barn" // an edit replaces the earlier ones, which may therefore be skipped
 	chatMark mark = "Hello"
+	formMark mark = "Menu"
 )
 
 func (m mark) text(n int) string { return string(m) + strconv.Itoa(n) }

@@ -49,7 +49,7 @@ func play(t *testing.T, d disturbance, nodes int) {
 	t.Run(d.name, func(t *testing.T) {
 		row := results.add(t, d.name, nodes)
 		t.Parallel()
-		newBystander(newStage(t, nodes, d)).endure(d, row)
+		newBystander(newStage(t, nodes, d), d).endure(d, row)
 	})
 }
 

@@ -70,6 +70,9 @@
 // wedding keeps its version, and that the error names the remedy. A proposal must say so in its HTTP response. Like a webhook that
 // cannot be read, it must reach "Needs you". The planner then accepts or dismisses it.
 //
+// A form that is mapped to the participants must not change it either. It must appear once on the dashboard of each supplier who is
+// coming and has the target's role, and on no other.
+//
 // say_test.go checks the opposite: a venue's capacity reaches the couple and the caterer, and a photographer's timeline the couple.
 //
 // # Screens

@@ -56,6 +56,7 @@ var operations = []operation{
 	{app, 2, (*turn).isOn, (*turn).publishChat},
 	{app, 1, nil, (*turn).publishDeclared},
 	{app, 2, nil, (*turn).updateAsGuest},
+	{app, 3, (*turn).isOn, (*turn).submitForm},
 
 	{typos, 2, nil, (*turn).misspell},
 	{typos, 2, func(t *turn) bool { return t.isNeeded() && t.her.hasCRM }, (*turn).misspellInWebhook},
