@@ -55,7 +55,7 @@ const PlannerAccount = "agency-email"
 type Result struct {
 	Scenes      int     `json:"scenes"`
 	Passed      int     `json:"passed"`
-	Events      int     `json:"events"`     // seen by the watching client
+	Events      int     `json:"events"`     // published, and seen by the watching client
 	Deliveries  uint64  `json:"deliveries"` // according to the records
 	Delivered   uint64  `json:"delivered"`
 	Dead        uint64  `json:"dead"`       // dead letters that were not replayed

@@ -79,6 +79,9 @@ func (s *stage) arrivals(r *Result) {
 	events, _ := s.events.now()
 	distinct := map[string]bool{}
 	for _, e := range events {
+		if e.Source == event.SystemSource { // how many changes one of a wedding's own updates combines depends on timing
+			continue
+		}
 		if distinct[e.ID] {
 			r.Duplicates++
 		}
