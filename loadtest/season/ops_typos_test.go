@@ -43,6 +43,9 @@ func (t *turn) misspell() {
 		typo{"timeline.updated", object{"place": "Car park", "guestCount": 7}, "place", "venue"},
 		typo{"timeline.updated", object{"status": "cancelled", "guestCount": 7}, "status", "wedding.cancelled"},
 	)
+	if slip.payload["status"] != nil && t.isOff() { // an update may repeat the status that the wedding has
+		slip = t.someEssentialTypo()
+	}
 	t.tell("%s is published with %v", slip.eventType, slip.payload)
 	t.isRefused(t.someAuthor(), slip.eventType, slip.payload, http.StatusUnprocessableEntity, slip.says)
 }
