@@ -266,7 +266,7 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 			fmt.Sprintf(`{"pattern":"supplier:dashboard:%s","targets":[{"integration":"%s-crm"}]}`, owner, owner)))
 		n.do(t, "POST", "/api/channels/supplier:dashboard:"+owner+"/publish", `{"type":"a.b","payload":{},"id":"`+owner+`"}`)
 		n.patch(t, owner+"-day", `{"couple":"Ada & `+owner+`","start":"2097-06-01"}`)
-		n.join(t, owner+"-day", owner, `{}`)
+		n.join(t, owner+"-day", owner+"?notify=false", `{}`) // an introduction would add to the channel at any time
 		for _, item := range []string{"set-up", "pack-up"} {
 			into[runsheets.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+owner+"-day/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+owner+`"]}`))
 		}

@@ -90,7 +90,8 @@ func TestPatchCreatesAndChangesAWedding(t *testing.T) {
 	if made.Version != 1 || made.Couple != "Zoë Müller & Kai" || published(made) != "timeline.updated couple:updates:c5" || made.Events[0].Seq == 0 {
 		t.Errorf("created %+v", made)
 	}
-	if p := n.join(t, "c5", "8", `{"role":"florist","name":"<i>Petals</i>"}`); p.Name != "Petals" || p.Owner["supplierId"] != "8" || !slices.Equal(p.Channels, []string{"supplier:dashboard:8"}) {
+	// An introduction would add to the log at any time.
+	if p := n.join(t, "c5", "8?notify=false", `{"role":"florist","name":"<i>Petals</i>"}`); p.Name != "Petals" || p.Owner["supplierId"] != "8" || !slices.Equal(p.Channels, []string{"supplier:dashboard:8"}) {
 		t.Errorf("the participant is %+v", p)
 	}
 	moved := n.patch(t, "c5", `{"start":"2097-05-11T14:00:00+02:00","guestCount":64}`, "If-Match", `"1"`)
