@@ -202,3 +202,19 @@ func TestAFilterLimitsASystemButNotTheChannel(t *testing.T) {
 	pia.wantNext("guest_count.changed")
 	a.wantGuestCounts(crm, "[]")
 }
+
+func TestAChannelGetsEachChangeOfTheRunSheetOnce(t *testing.T) {
+	t.Parallel()
+	a, pia, _ := openWithDashboard(t)
+	a.step("PUT w1/schedule/portraits", `{"title":"Portraits","after":"ceremony","offset":30}`)
+	pia.wantNext("timeline.updated", "Portraits")
+	a.step("PATCH w1", `{"start":%q}`, strings.Replace(a.day(40), "T14", "T15", 1))
+	pia.wantNext("timeline.updated", "Portraits")
+	a.emit("couple:updates:w1", "timeline.updated", 0, `"ceremonyTime":%q`, strings.Replace(a.day(40), "T14", "T16", 1))
+	pia.wantNext("timeline.updated", "Portraits", "T16")
+	a.call("PATCH /api/weddings/w1", `{"guestCount":65}`)
+	pia.wantNext("guest_count.changed")
+	a.engage("w1", "band", "dj")
+	pia.wantNext("")
+	a.dashboardOf("dj").wantNext(introductionTypes, "Portraits")
+}
