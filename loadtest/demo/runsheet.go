@@ -30,7 +30,9 @@ func (s *stage) ownTime() {
 	change := func(method, path, body string) vendors.Receipt {
 		s.call(method, path, json.RawMessage(body), nil)
 		changes++
-		events := s.events.await(s.Ctx, "the change is published", changes, func(e event.Event) bool { return e.Channel == herDashboard })
+		events := s.events.await(s.Ctx, "the change is published", changes, func(e event.Event) bool {
+			return e.Channel == herDashboard && e.Source != event.SystemSource
+		})
 		got := s.delivered(system{"email", in.ID, "Pia"}, events[changes-1].ID)
 		s.Until("the wedding has noted Pia's mail", 100*time.Millisecond, func() bool { // her next mail compares her times with it
 			rows := s.rows(itemizedWedding)
