@@ -30,6 +30,18 @@ func (r *Registry) checkUnderstood(m *event.Mapping) error {
 	return nil
 }
 
+// participantsOf returns the number of participants in an event's wedding.
+func (r *Registry) participantsOf(ev *event.Event) int {
+	weddings, names := r.weddings.Load(), r.Owners.WeddingNames(ev)
+	if weddings == nil || len(names) == 0 {
+		return 0
+	}
+	if e := (*weddings).Meant(names); e != nil {
+		return len(e.Owners)
+	}
+	return 0
+}
+
 // OtherWedding reports whether an integration belongs to a supplier who does not work on the event's wedding, and to whom the event is
 // not addressed either. vars holds the variables that the matching mapping captured. See also [Owners.DependsOnParticipants].
 func (r *Registry) OtherWedding(ev *event.Event, in *event.Integration, vars map[string]string) bool {

@@ -213,11 +213,14 @@ func (r *Registry) explain(ev *event.Event, trial *Trial) (chosen, passed []Matc
 	return withinLoadRun(ev, r.Planners.addMatches(ev, found)), withinLoadRun(ev, passed)
 }
 
-// Fanout estimates how many matches Resolve would return. It neither reads the payload nor evaluates conditions.
+// Fanout estimates how many deliveries an event causes. It evaluates no conditions, and reads the payload only for the participants.
 func (r *Registry) Fanout(ev *event.Event) int {
 	r.mu.RLock()
-	defer r.mu.RUnlock()
 	found, _ := r.index.resolve(ev.Channel, ev.Type, subject{}, nil)
+	r.mu.RUnlock()
+	if slices.ContainsFunc(found, func(m Match) bool { return m.Entry == r.index.participants }) {
+		return len(found) + r.participantsOf(ev)
+	}
 	return len(found)
 }
 

@@ -138,6 +138,17 @@ func TestAForwardedEventStatesNoFactsAndKeepsItsClass(t *testing.T) {
 	}
 }
 
+func TestAFormWeighsAsMuchAsItsWeddingHasParticipants(t *testing.T) {
+	t.Parallel()
+	a := openCrew(t)
+	weight := func(id string) int {
+		return a.Registry.Fanout(&event.Event{Channel: "form:all:1", Type: "form.submitted", Payload: []byte(`{"coupleId":"` + id + `"}`)})
+	}
+	if more := weight("w1") - weight("unknown"); more != 4 {
+		t.Errorf("a form counts as %d further deliveries, want one for each of the four roles", more)
+	}
+}
+
 func TestAFormIsPublishedOnceOnEachChannel(t *testing.T) {
 	t.Parallel()
 	a := openCrew(t)
