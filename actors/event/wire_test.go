@@ -150,7 +150,8 @@ const (
 		`"confirmation":{"id":"n1","at":"2026-06-20T13:00:00.123456789Z","kind":"asked","weddingId":"7","version":2,` +
 		`"startsAt":"2026-06-20T13:00:00.123456789Z","participant":"42","pseudonym":"p","role":"dj","method":"sms","state":"failed"}}`
 	deadLetterJSON = `{"v":1,"delivery":` + deliveryJSON + `,"event":` + eventJSON + `,"eventSeq":99,"attempts":[` + attemptJSON + `],` +
-		`"reason":"attempts_exhausted","detail":"d","diedAt":"2026-06-20T13:00:00.125456789Z"}`
+		`"reason":"attempts_exhausted","detail":"d","diedAt":"2026-06-20T13:00:00.125456789Z",` +
+		`"incoming":{"id":"i","url":"u","header":{"X-Id":"7"},"channelEvent":true,"repeat":true,"raw":"e30=","published":["h"]}}`
 	integrationJSON = `{"v":1,"id":"studiocloud-42","name":"Studio","vendor":"studiocloud","category":"photography-crm",` +
 		`"owner":{"supplierId":"42"},"chargedTo":"agencyId=1","everybody":true,"unencrypted":true,"account":"planner","settings":{"url":"https://example.com"},"channel":"couple:{coupleId}",` +
 		`"limits":{"perSecond":0.5,"burst":2,"perRecipient":"6s","recipientBurst":45,"maxInFlight":3,"webhooksPerHour":4,"timeout":"30s","parkLimit":"24h0m0s","perDay":300,"unpaced":true},` +
@@ -162,7 +163,8 @@ const (
 		`"lastErrorAt":"2026-06-20T13:00:00.123456789Z","successRate":0.5,"waiting":1,"parked":2,"queued":5,"inFlight":3,"held":4,"heldUntil":"2026-06-20T13:00:00.123456789Z",` +
 		`"nextProbe":"2026-06-20T13:00:00.123456789Z",` +
 		`"lastProbe":{"at":"2026-06-20T13:00:00.123456789Z","ok":true,"reason":"r","duration":"1s"},` +
-		`"inbox":{"takenAt":"2026-06-20T13:00:00.123456789Z","taken":"booking.updated","refused":[{"at":"2026-06-20T13:00:00.123456789Z","code":"c","detail":"d","verified":true}]},` +
+		`"inbox":{"takenAt":"2026-06-20T13:00:00.123456789Z","taken":"booking.updated","refused":[{"at":"2026-06-20T13:00:00.123456789Z","code":"c","detail":"d","verified":true}],` +
+		`"since":"2026-06-20T13:00:00.123456789Z","unknown":[{"name":"n","firstAt":"2026-06-20T13:00:00.123456789Z","lastAt":"2026-06-20T13:00:00.123456789Z","kept":1}]},` +
 		`"since":"2026-06-20T13:00:00.123456789Z","late":6,"behind":true,"waitingSince":"2026-06-20T13:00:00.123456789Z","attempts":7,"unsent":8,` +
 		`"refusals":13,"stoppedBy":"office","unreviewed":14,"shared":{"addresses":9,"pending":10,"held":11,"waitingSince":"2026-06-20T13:00:00.123456789Z"},"condition":"refused","deadLetters":12}`
 )
@@ -189,6 +191,9 @@ func TestWireFormat(t *testing.T) {
 		deadLetterJSON: event.DeadLetter{
 			V: 1, Delivery: sampleDelivery(), Event: sampleEvent(), EventSeq: 99, Attempts: []event.Attempt{sampleAttempt()},
 			Reason: event.ReasonExhausted, Detail: "d", DiedAt: routed,
+			Incoming: &event.IncomingWebhook{
+				ID: "i", URL: "u", Header: map[string]string{"X-Id": "7"}, ChannelEvent: true, Repeat: true, Raw: []byte("{}"), Published: []string{"h"},
+			},
 		},
 		integrationJSON: integration,
 		mappingJSON: event.Mapping{
@@ -204,7 +209,10 @@ func TestWireFormat(t *testing.T) {
 			SuccessRate: 0.5, Waiting: 1, Parked: 2, Queued: 5, InFlight: 3, Scheduled: 4, NextDue: accepted, NextProbe: accepted,
 			LastProbe: &event.Probe{At: accepted, OK: true, Reason: "r", Duration: event.Duration(time.Second)}, Since: accepted, Late: 6, Behind: true, WaitingSince: accepted, Attempts: 7, Unsent: 8,
 			Refusals: 13, StoppedBy: "office", Unreviewed: 14, Shared: event.SharedHealth{Addresses: 9, Pending: 10, Scheduled: 11, WaitingSince: accepted}, Condition: event.ConditionRefused, DeadLetters: 12,
-			Inbox: &event.Inbox{TakenAt: accepted, Taken: "booking.updated", Refused: []event.Refusal{{At: accepted, Code: "c", Detail: "d", Verified: true}}},
+			Inbox: &event.Inbox{
+				TakenAt: accepted, Taken: "booking.updated", Refused: []event.Refusal{{At: accepted, Code: "c", Detail: "d", Verified: true}},
+				Since: accepted, Unknown: []event.UnknownName{{Name: "n", FirstAt: accepted, LastAt: accepted, Kept: 1}},
+			},
 		},
 	} {
 		got, err := json.Marshal(v)
