@@ -149,7 +149,7 @@ func letterID(v *verified, header map[string]string) string {
 	return eventID(v.in.ID, fmt.Sprintf("kept\x00%s\x00%v\x00%s", v.id, header, body))
 }
 
-// subjectOf returns what is known about the event that a webhook was meant to produce. Filters, access and erasure use it.
+// subjectOf returns the known fields of the event that a webhook was meant to produce. Filters, access and erasure use it.
 func (h *Handler) subjectOf(c *call, v *verified, got *decoded) event.Event {
 	var stated struct {
 		Type string `json:"type"`

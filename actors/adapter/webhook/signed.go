@@ -157,7 +157,7 @@ func (c *signedConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 }
 
 // message decodes one object with the incoming expression, or with otherwise if that has no result. If the message has no time, it
-// gets that of the timestamp header.
+// gets the timestamp header's.
 func (c *signedConn) message(r *contract.Inbound, otherwise func(body []byte) (reading, error)) (m reading, err error) {
 	var reshaped *reading
 	if c.incoming != nil {

@@ -114,8 +114,11 @@ func (h *Handler) deadLetter(v *site.Visit, seq uint64) (_ site.Screen, err erro
 	x.name, x.couple = site.NameOrID(v.Titles(), d.Integration), v.Couple(d.WeddingID, d.Integration)
 	x.vendor = site.VendorName(d.Vendor)
 	if x.Letter.Incoming != nil {
-		in, _ := v.Integrations.Get(v.Context(), integrations.Ref{ID: d.Integration}) // the preview shows any error
-		preview, err := previewIncoming(v, seq, "")
+		in, _ := v.Integrations.Get(v.Context(), integrations.Ref{ID: d.Integration}) // on error, the expression starts empty
+		preview := site.Warning("Your API key lacks integrations:read, which is needed for the preview.")
+		if v.May(access.IntegrationsRead) {
+			preview, err = previewIncoming(v, seq, "")
+		}
 		return site.Screen{Title: "Incoming webhook", Body: incomingBody(v, &x, integrations.SettingTexts(in.Settings)["incoming"], preview)}, err
 	}
 	x.preview = previewOf(v, d.Integration, d.Channel, x.Letter.EventSeq, "With the current mappings and settings, this event would not be sent: ")
@@ -126,7 +129,7 @@ func (h *Handler) deadLetter(v *site.Visit, seq uint64) (_ site.Screen, err erro
 // previewIncoming shows what a kept webhook would publish with an expression, or with the current settings if that is empty.
 func previewIncoming(v *site.Visit, seq uint64, expression string) (templ.Component, error) {
 	p, err := v.Deliveries.Preview(v.Context(), deliveries.PreviewDeadInput{DeadRef: deliveries.DeadRef{Seq: seq}, Body: deliveries.TriedSettings{Incoming: expression}})
-	if failed := problem.Of(err); failed.Code == problem.FieldInvalid || failed.Code == problem.ScopeMissing {
+	if failed := problem.Of(err); failed.Code == problem.FieldInvalid {
 		p.Problems, err = []string{failed.Detail}, nil
 	}
 	return incomingPreview(&p), err
