@@ -42,7 +42,7 @@ func (h *Handler) Replay(ctx context.Context, l *event.DeadLetter) error {
 }
 
 // WebhookPreview is what a replay of a kept webhook would publish.
-type WebhookPreview struct {
+type WebhookPreview struct { //nolint:revive // it names a schema of the API, where the short name is taken
 	Events    []WebhookEvent `json:"events" nullable:"false"`
 	Unknown   []string       `json:"unknown,omitempty" doc:"The types and fields that would not be read."`
 	Problems  []string       `json:"problems,omitempty" doc:"Why the webhook, or a part of it, would not be published."`
@@ -50,7 +50,7 @@ type WebhookPreview struct {
 }
 
 // WebhookEvent is an event in a [WebhookPreview].
-type WebhookEvent struct {
+type WebhookEvent struct { //nolint:revive // it names a schema of the API, where the short name is taken
 	Channel    string          `json:"channel"`
 	Type       string          `json:"type"`
 	OccurredAt time.Time       `json:"occurredAt"`
