@@ -380,6 +380,9 @@ type Changes struct {
 
 	// Other Number of events that the integration would receive with a different body.
 	Other int `json:"other"`
+
+	// Skipped Number of additional events for the participants that would be skipped.
+	Skipped int `json:"skipped,omitzero"`
 }
 
 // ChannelEvent defines model for ChannelEvent.
@@ -1827,7 +1830,7 @@ type Mapping struct {
 	// Shared Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel.
 	Shared bool `json:"shared,omitzero"`
 
-	// Targets Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md.
+	// Targets Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md.
 	Targets []Target `json:"targets"`
 
 	// Title The name, or a generated description if the mapping has none. Ignored in requests.
@@ -1913,6 +1916,28 @@ type MessageRow struct {
 
 	// Text The plain text, or a template's values, with [link] in place of each link. A notice to the planner has none.
 	Text string `json:"text,omitzero"`
+}
+
+// MessageTemplate defines model for MessageTemplate.
+type MessageTemplate struct {
+	// Languages The expressions that differ in a language: en, fr, de, es or it.
+	Languages map[string]MessageTranslation `json:"languages,omitzero"`
+
+	// Link An expression for an http or https URL. An empty string means no link.
+	Link string `json:"link,omitzero"`
+
+	// Subject An expression for the subject or heading. Default: the type's title and the couple.
+	Subject string `json:"subject,omitzero"`
+
+	// Text An expression for the plain text. Default: every value of the payload.
+	Text string `json:"text,omitzero"`
+}
+
+// MessageTranslation defines model for MessageTranslation.
+type MessageTranslation struct {
+	Link    string `json:"link,omitzero"`
+	Subject string `json:"subject,omitzero"`
+	Text    string `json:"text,omitzero"`
 }
 
 // MissingNode defines model for MissingNode.
@@ -2460,6 +2485,9 @@ type Present struct {
 
 // Preview defines model for Preview.
 type Preview struct {
+	// Channels The channels on which the event would be published, for the participants or an integration whose target is a channel.
+	Channels []string `json:"channels,omitzero"`
+
 	// Detail Human-readable explanation of the reason.
 	Detail      string `json:"detail,omitzero"`
 	Integration string `json:"integration"`
@@ -2522,7 +2550,7 @@ type PreviewedEvent struct {
 	// OccurredAt Default: now.
 	OccurredAt time.Time `json:"occurredAt,omitzero"`
 
-	// Payload An object. It is validated and sanitized as if it were published.
+	// Payload An object. It is validated and sanitized as if it were published. Default: the example of a custom type, or an empty object.
 	Payload any `json:"payload,omitzero"`
 
 	// Seq The sequence number of a stored event. If it is set, channel is the only other field allowed.
@@ -3309,7 +3337,7 @@ type EventType struct {
 	// StatesFacts Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do.
 	StatesFacts bool `json:"statesFacts,omitzero"`
 
-	// Title A display name.
+	// Title A display name, and the default heading of messages to people.
 	Title string `json:"title,omitzero"`
 }
 
@@ -6822,26 +6850,4 @@ func (o Operations) GetTwins(ctx context.Context, id string, params *GetTwinsPar
 	r := request{method: "GET", route: "/api/weddings/{id}/twins", params: params, ids: []any{id}}
 	err = o.perform(ctx, r, &result)
 	return result, err
-}
-
-// MessageTemplate defines model for MessageTemplate.
-type MessageTemplate struct {
-	// Languages The expressions that differ in a language: en, fr, de, es or it.
-	Languages map[string]MessageTranslation `json:"languages,omitzero"`
-
-	// Link An expression for an http or https URL. An empty string means no link.
-	Link string `json:"link,omitzero"`
-
-	// Subject An expression for the subject or heading. Default: the type's title and the couple.
-	Subject string `json:"subject,omitzero"`
-
-	// Text An expression for the plain text. Default: every value of the payload.
-	Text string `json:"text,omitzero"`
-}
-
-// MessageTranslation defines model for MessageTranslation.
-type MessageTranslation struct {
-	Link    string `json:"link,omitzero"`
-	Subject string `json:"subject,omitzero"`
-	Text    string `json:"text,omitzero"`
 }

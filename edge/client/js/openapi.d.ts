@@ -2867,6 +2867,11 @@ export interface components {
              * @description Number of events that the integration would receive with a different body.
              */
             other: number;
+            /**
+             * Format: int64
+             * @description Number of additional events for the participants that would be skipped.
+             */
+            skipped?: number;
         };
         ChannelEvent: {
             /** @example supplier:dashboard:42 */
@@ -3179,7 +3184,7 @@ export interface components {
             after: components["schemas"]["Fate"];
             before: components["schemas"]["Fate"];
             /** @enum {string} */
-            change: "more" | "fewer" | "other" | "dead" | "later";
+            change: "more" | "fewer" | "other" | "dead" | "later" | "skipped";
             channel: string;
             eventId: string;
             integration: string;
@@ -4257,7 +4262,7 @@ export interface components {
             revision?: number;
             /** @description Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel. */
             shared?: boolean;
-            /** @description Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md. */
+            /** @description Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md. */
             targets: components["schemas"]["Target"][];
             /** @description The name, or a generated description if the mapping has none. Ignored in requests. */
             title?: string;
@@ -4325,6 +4330,23 @@ export interface components {
             /** @description The subject of a mail, Slack's notification, or the name of a WhatsApp template. */
             subject?: string;
             /** @description The plain text, or a template's values, with [link] in place of each link. A notice to the planner has none. */
+            text?: string;
+        };
+        MessageTemplate: {
+            /** @description The expressions that differ in a language: en, fr, de, es or it. */
+            languages?: {
+                [key: string]: components["schemas"]["MessageTranslation"];
+            };
+            /** @description An expression for an http or https URL. An empty string means no link. */
+            link?: string;
+            /** @description An expression for the subject or heading. Default: the type's title and the couple. */
+            subject?: string;
+            /** @description An expression for the plain text. Default: every value of the payload. */
+            text?: string;
+        };
+        MessageTranslation: {
+            link?: string;
+            subject?: string;
             text?: string;
         };
         MissingNode: {
@@ -4862,6 +4884,8 @@ export interface components {
             user: string;
         };
         Preview: {
+            /** @description The channels on which the event would be published, for the participants or an integration whose target is a channel. */
+            channels?: string[];
             /** @description Human-readable explanation of the reason. */
             detail?: string;
             integration: string;
@@ -4916,7 +4940,7 @@ export interface components {
              * @description Default: now.
              */
             occurredAt?: string;
-            /** @description An object. It is validated and sanitized as if it were published. */
+            /** @description An object. It is validated and sanitized as if it were published. Default: the example of a custom type, or an empty object. */
             payload?: unknown;
             /**
              * Format: int64
@@ -5640,8 +5664,12 @@ export interface components {
             critical?: string[];
             digest?: components["schemas"]["Digest"];
             integration?: string;
+            /** @description Publishes the event on the channel of each participant of its wedding. */
+            participants?: boolean;
             quietHours?: components["schemas"]["QuietHours"];
             recipients?: string[];
+            /** @description Restricts participants to those with one of these roles. Default: all. */
+            roles?: string[];
             types?: string[];
         };
         TestInputBody: {
@@ -5691,13 +5719,17 @@ export interface components {
             description?: string;
             /** @description A payload that matches the schema. */
             example?: unknown;
+            /** @description Hides the type from suppliers and couples. The portal does not offer it, and no mapping sends it to their integrations or forwards it to suppliers' dashboards. */
+            internal?: boolean;
+            /** @description What people read by email, in Slack and other chats, by SMS and on WhatsApp. It is checked against the example. */
+            message?: components["schemas"]["MessageTemplate"];
             /** @description Such as invoice.paid. In a request, it must match the name in the path. */
             name?: string;
             /** @description The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. Events from clients and the API are rejected unless they match it. Vendor webhooks are not validated. */
             schema?: unknown;
             /** @description Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do. */
             statesFacts?: boolean;
-            /** @description A display name. */
+            /** @description A display name, and the default heading of messages to people. */
             title?: string;
         };
         UnknownName: {
