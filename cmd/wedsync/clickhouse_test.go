@@ -143,7 +143,6 @@ func TestDemoFailsAtItsTimeout(t *testing.T) {
 	}
 }
 
-// BLANK
 // Each WhatsApp status webhook is recorded once, as a receipt of its delivery.
 func TestReceiptsReachClickHouse(t *testing.T) {
 	t.Parallel()

@@ -93,7 +93,6 @@ func (d *desk) waitOutput(want string, args ...string) {
 	})
 }
 
-// BLANK
 // waitRouted waits until the log has marked all of its events as routed.
 func (d *desk) waitRouted() {
 	d.t.Helper()
@@ -122,7 +121,6 @@ func (d *desk) gauge(name string) string {
 	return value
 }
 
-// BLANK
 // timeline is a payload that every simulated vendor accepts.
 const timeline = `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill","schedule":[{"time":"16:00","title":"Ceremony"}],"notes":"none","weddingDate":"2027-06-12"}`
 
