@@ -180,8 +180,8 @@ func (cu ChannelUpdates) owed(channel string) map[string]MissedChange {
 	owed := maps.Clone(lag.Missed)
 	maps.DeleteFunc(owed, func(name string, c MissedChange) bool {
 		switch {
-		case name == facts.Couple:
-			return false
+		case name == facts.Couple: // its event repeats the start
+			return sn.Released(roles)
 		case name == facts.Start:
 			name = cu.w.Facts.StartFact()
 		case lag.New && facts.DecidesNeed(name): // there is nothing to call off

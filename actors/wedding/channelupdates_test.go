@@ -109,3 +109,19 @@ func TestAnUpdateDoesNotRepeatAnErasedValue(t *testing.T) {
 		t.Errorf("the wedding has kept %s", stored)
 	}
 }
+
+const floristsBooking = `{"supplierId":"1","bookingId":"b1"}`
+
+func TestACancelledSuppliersChannelGetsNoNewName(t *testing.T) {
+	t.Parallel()
+	for eventType, payload := range map[string]string{"booking.cancelled": floristsBooking, "wedding.cancelled": `{}`} {
+		s := channelStage(t)
+		s.state("timeline.updated", `{"coupleName":"Noor & Sam"}`)
+		s.wantChannelUpdates("Sam")
+		s.state(eventType, payload)
+		s.wantChannelUpdates("")
+		s.move(ceremony.Add(time.Hour))
+		s.state("timeline.updated", `{"coupleName":"Noor & Samuel"}`)
+		s.wantChannelUpdates()
+	}
+}

@@ -204,9 +204,14 @@ func (sn *Snapshot) Upcoming(now time.Time, days int) bool {
 	return !sn.Over(now) && slices.ContainsFunc(sn.Sheets.Days, func(day string) bool { return first <= day && day <= last })
 }
 
+// Released reports whether a participant is no longer needed, because the wedding or the participant's bookings are cancelled.
+func (sn *Snapshot) Released(roles []*team.Participant) bool {
+	return sn.Facts.Status() == facts.Cancelled || len(roles) > 0 && sn.Withdrawn(roles[0].Owner)
+}
+
 // Concerns reports whether a fact is of any use to a participant, or a participant's system, that knows the given value of it.
 func (sn *Snapshot) Concerns(roles []*team.Participant, name, known string) bool {
-	value, released := sn.Current(name).Value, sn.Facts.Status() == facts.Cancelled || len(roles) > 0 && sn.Withdrawn(roles[0].Owner)
+	value, released := sn.Current(name).Value, sn.Released(roles)
 	switch {
 	case name == facts.Status:
 		return value == facts.Cancelled || known == facts.Cancelled
