@@ -257,9 +257,20 @@ func (cu ChannelUpdates) Removal(p *team.Participant, now time.Time) (all []Chan
 	isOther := func(role *team.Participant) bool { return role.PersonKey() != p.PersonKey() }
 	for _, channel := range p.ChannelsOrDefault() {
 		unaware := w.Lags[channel] != nil && w.Lags[channel].New
-		if !unaware && !isCouplesChannel(channel) && !slices.ContainsFunc(cu.rolesOn(channel), isOther) {
+		if !unaware && !cu.hasCancellations(channel, p) && !isCouplesChannel(channel) && !slices.ContainsFunc(cu.rolesOn(channel), isOther) {
 			all = append(all, cu.newUpdate(channel, w.Snapshot().Cancellation(p.MainBooking()), now))
 		}
 	}
 	return all
+}
+
+// hasCancellations reports whether a participant has bookings, and a channel has had the cancellation of each.
+func (cu ChannelUpdates) hasCancellations(channel string, p *team.Participant) bool {
+	lag := cmp.Or(cu.w.Lags[channel], &ChannelLag{})
+	for _, name := range p.Bookings {
+		if _, missed := lag.Missed[name]; missed || cu.w.Facts.Value(name) != facts.Cancelled {
+			return false
+		}
+	}
+	return len(p.Bookings) > 0
 }

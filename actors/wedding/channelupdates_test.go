@@ -125,3 +125,19 @@ func TestACancelledSuppliersChannelGetsNoNewName(t *testing.T) {
 		s.wantChannelUpdates()
 	}
 }
+
+func TestARemovalDoesNotRepeatACancellation(t *testing.T) {
+	t.Parallel()
+	for published, want := range map[bool]int{true: 0, false: 1} {
+		s := channelStage(t)
+		s.state("booking.cancelled", floristsBooking)
+		if published {
+			s.wantChannelUpdates("b1")
+		}
+		leaving := s.Participants.Roster()[0]
+		s.Staffing().Remove(leaving.ID, s.now)
+		if got := s.ChannelUpdates().Removal(&leaving, s.now); len(got) != want {
+			t.Errorf("published is %t, and the removal has %d events, want %d", published, len(got), want)
+		}
+	}
+}
