@@ -66,7 +66,7 @@ type AskAgain struct {
 func (c *AskAgain) validate() error { return requireID("participant", c.Participant) }
 
 func (c *AskAgain) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	return refusal(k.w.Reminder().AskAgain(k.w.Bind(k.Directory()), c.Participant, k.Now())), nil
+	return refusal(k.w.AskAgain(k.Directory(), c.Participant, k.Now())), nil
 }
 
 // answer records a Reply.

@@ -141,3 +141,19 @@ func TestARemovalDoesNotRepeatACancellation(t *testing.T) {
 		}
 	}
 }
+
+func TestALoadIntroducesNobodyOnAChannel(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, week, "email")
+	s.SetPolicy(s)
+	s.Welcome(s, map[string]bool{"florist": false}, false, s.now)
+	s.move(ceremony)
+	s.Welcome(s, map[string]bool{"florist": true}, true, s.now)
+	s.wantChannelUpdates()
+	s.state("timeline.updated", `{"venue":"Mill"}`)
+	s.wantChannelUpdates("Mill")
+	s.must(s.AskAgain(s, "florist", s.now))
+	s.wantChannelUpdates("Mill")
+	s.must(s.AskAgain(s, "florist", s.now))
+	s.wantChannelUpdates()
+}

@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -19,11 +20,35 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 	return times.Earlier(next, w.Messenger().BringUpToDate(w.Bind(dir), now))
 }
 
-// Welcome calls [messaging.Messenger.Welcome]. A participant who is now kept up to date is introduced on the participant's channels.
+// Welcome calls [messaging.Messenger.Welcome]. A participant who is now kept up to date is introduced on the participant's channels,
+// unless a load has included that participant.
 func (w *Wedding) Welcome(dir Directory, notify map[string]bool, loaded bool, now time.Time) {
 	before := w.currentState()
 	w.Messenger().Welcome(w.Bind(dir), notify, loaded, now)
+	for _, p := range w.Participants.Active() {
+		if !loaded || !w.Tracker().AsLoaded(p) {
+			continue
+		}
+		for _, channel := range p.ChannelsOrDefault() {
+			before.channels = append(before.channels, channel)
+			if lag := w.Lags[channel]; lag != nil && lag.New {
+				delete(w.Lags, channel)
+			}
+		}
+	}
 	w.ChannelUpdates().note(before, nil, nil, now)
+}
+
+// AskAgain calls [messaging.Reminder.AskAgain]. If that introduces a participant of a load, the participant's channels get the wedding too.
+func (w *Wedding) AskAgain(dir Directory, id string, now time.Time) error {
+	before, p := w.currentState(), w.Participants.ParticipantByID(id)
+	loaded := p != nil && !p.Loaded.IsZero()
+	err := w.Reminder().AskAgain(w.Bind(dir), id, now)
+	if loaded && p.Loaded.IsZero() {
+		before.channels = slices.DeleteFunc(before.channels, func(channel string) bool { return slices.Contains(p.ChannelsOrDefault(), channel) })
+		w.ChannelUpdates().note(before, nil, nil, now)
+	}
+	return err
 }
 
 // Report notes a step of a delivery at each of its recipients. When a delivery finishes, the result has the corrections for its facts,
