@@ -195,6 +195,7 @@ func (a *Apply) registerAll(k *Keeper, dir *Directory, stated *facts.Statement, 
 func (k *Keeper) merge(ctx context.Context, statements ...*facts.Statement) {
 	k.scopeOldList(ctx, statements...)
 	k.w.Merge(k.Now(), statements...)
+	k.scheduleChannels() // an outdated event needs an update, although it changes nothing
 	k.alert()
 }
 

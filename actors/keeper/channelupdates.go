@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -53,6 +54,13 @@ func (k *Keeper) updateChannels(ctx context.Context) error {
 	}
 	k.mustSave = true
 	return nil
+}
+
+// scheduleChannels sets the timer for the next update on a participant's channel.
+func (k *Keeper) scheduleChannels() {
+	if next := k.w.ChannelUpdates().NextAt(); !next.IsZero() {
+		k.wakeBy(times.Later(next, k.retryChannelsAt))
+	}
 }
 
 // removalEvents returns the events that take some participants off a wedding on their channels.

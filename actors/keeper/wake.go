@@ -76,9 +76,7 @@ func (m *Wake) takeSteps(k *Keeper) {
 	k.w.Due = k.w.Reminder().Remind(k.w.Bind(dir), reminders, k.Now())
 	k.w.Planned = reminders.Enabled
 	k.wakeBy(again)
-	if next := k.w.ChannelUpdates().NextAt(); !next.IsZero() {
-		k.wakeBy(times.Later(next, k.retryChannelsAt))
-	}
+	k.scheduleChannels()
 	k.alert()
 }
 

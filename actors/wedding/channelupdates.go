@@ -86,8 +86,28 @@ func (cu ChannelUpdates) note(before earlierState, changes []facts.Change, cause
 		if before.list != w.listHash() && !hasList(causes, channel) { // a new start can move the items
 			cu.miss(channel, facts.Schedule, MissedChange{Known: before.list, Due: due})
 		}
+		for _, s := range causes {
+			if s.Channel == channel {
+				cu.missOutdated(s, due)
+			}
+		}
 		if w.Lags[channel] != nil {
 			cu.catchUp(channel, causes, due)
+		}
+	}
+}
+
+// missOutdated notes the values of a statement that have lost the merge although they are the last on its channel, as a replayed
+// webhook's may. A value that is later in the log reaches the channel after the statement in any case.
+func (cu ChannelUpdates) missOutdated(s *facts.Statement, due time.Time) {
+	for _, f := range cu.w.Interpret(s).Facts {
+		if f.Stamp != s.Stamp || f.Name == facts.Schedule && (s.Derived || s.Scope != "") { // it does not set the fact
+			continue
+		}
+		winner := cu.w.Facts[f.Name].Current()
+		isLast := winner.Stamp.Seq < s.Stamp.Seq && !cu.w.Lags[s.Channel].overwrites(s, startForDate(f.Name))
+		if isLast && !facts.Same(f.Name, f.Value, winner.Value) {
+			cu.miss(s.Channel, f.Name, MissedChange{Known: facts.CompactValue(f.Name, f.Value), Due: due})
 		}
 	}
 }

@@ -157,3 +157,24 @@ func TestALoadIntroducesNobodyOnAChannel(t *testing.T) {
 	s.must(s.AskAgain(s, "florist", s.now))
 	s.wantChannelUpdates()
 }
+
+func TestAnOutdatedEventOnAChannelIsCorrected(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	first := s.accept(floristsChannel, `{"venue":"Barn"}`)
+	s.Merge(s.now, first)
+	s.Merge(s.now, s.accept(floristsChannel, `{"venue":"Mill"}`))
+	s.Merge(s.now, first) // as when routing follows two patches
+	s.wantChannelUpdates()
+
+	s.seq++
+	replayed := &facts.Statement{IDs: []string{"w"}, Source: "api", ChannelOwner: first.ChannelOwner}
+	replayed.Read(&event.Event{
+		Seq: s.seq, Channel: floristsChannel, Type: "timeline.updated", Payload: json.RawMessage(`{"venue":"Pier"}`),
+		OccurredAt: s.now.Add(-time.Hour), AcceptedAt: s.now,
+	}, nil)
+	s.Merge(s.now, replayed)
+	s.wantChannelUpdates(`"venue":"Mill"`)
+	s.Merge(s.now, replayed) // as after a takeover
+	s.wantChannelUpdates()
+}

@@ -135,6 +135,14 @@ func TestAChannelGetsNoUpdateThatItDoesNotNeed(t *testing.T) {
 	quiet.wantNext("")
 }
 
+func TestAChannelEndsOnTheCurrentValueAfterAnOldEvent(t *testing.T) {
+	t.Parallel()
+	a, pia, _ := openWithDashboard(t)
+	a.call("POST /api/channels/"+pia.channel+"/publish", `{"type":"guest_count.changed","occurredAt":%q,"payload":{"coupleId":"w1","guestCount":50}}`,
+		a.now().Add(-time.Hour).Format(time.RFC3339))
+	pia.wantNext("guest_count.changed guest_count.changed", `"guestCount":64`, `"previousGuestCount":50`)
+}
+
 func TestAChannelGetsTheRemoval(t *testing.T) {
 	t.Parallel()
 	a, pia, _ := openWithDashboard(t)
