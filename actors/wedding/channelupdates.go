@@ -93,6 +93,7 @@ func (cu ChannelUpdates) note(before earlierState, changes []facts.Change, cause
 		}
 		if w.Lags[channel] != nil {
 			cu.catchUp(channel, causes, due)
+			cu.forget(channel, before, now)
 		}
 	}
 }
@@ -152,7 +153,7 @@ func startForDate(name string) string {
 	return name
 }
 
-// catchUp notes the values that statements have brought to a channel, and forgets the changes that it no longer lacks.
+// catchUp notes the values that statements have brought to a channel.
 func (cu ChannelUpdates) catchUp(channel string, statements []*facts.Statement, due time.Time) {
 	lag := cu.w.Lags[channel]
 	for _, s := range statements {
@@ -170,17 +171,33 @@ func (cu ChannelUpdates) catchUp(channel string, statements []*facts.Statement, 
 			lag.Seq, lag.Updated = 0, nil
 		}
 	}
+}
+
+// forget drops the changes that a channel no longer lacks. An update that was due may be in the log although the wedding has not
+// noted it, so the change that undoes its value is published too.
+func (cu ChannelUpdates) forget(channel string, before earlierState, now time.Time) {
+	lag := cu.w.Lags[channel]
 	if len(lag.Missed) > 0 {
 		current, sn := cu.w.Facts.Values(), cu.w.Snapshot()
-		maps.DeleteFunc(lag.Missed, func(name string, c MissedChange) bool {
+		suffices := func(name, known string) bool {
 			switch {
 			case name == facts.Schedule:
-				return sn.IsWholeList(c.Known)
-			case facts.DecidesNeed(name) && !sn.Concerns(cu.rolesOn(channel), name, c.Known): // such as another supplier's booking
+				return sn.IsWholeList(known)
+			case facts.DecidesNeed(name) && !sn.Concerns(cu.rolesOn(channel), name, known): // such as another supplier's booking
 				return true
 			}
-			return facts.Same(name, c.Known, current[name])
-		})
+			return facts.Same(name, known, current[name])
+		}
+		for name, c := range lag.Missed {
+			_, wasOwed := before.owed[channel][name]
+			switch {
+			case !suffices(name, c.Known):
+			case wasOwed && !c.Due.After(now) && !suffices(name, before.value(name)):
+				lag.Missed[name] = MissedChange{Known: before.value(name), Due: now.UTC()}
+			default:
+				delete(lag.Missed, name)
+			}
+		}
 	}
 	if len(lag.Missed) == 0 && lag.Seq == 0 && !lag.New {
 		delete(cu.w.Lags, channel)

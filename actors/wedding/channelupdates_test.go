@@ -178,3 +178,25 @@ func TestAnOutdatedEventOnAChannelIsCorrected(t *testing.T) {
 	s.Merge(s.now, replayed) // as after a takeover
 	s.wantChannelUpdates()
 }
+
+func TestAnUpdateThatMayHaveBeenPublishedIsUndone(t *testing.T) {
+	t.Parallel()
+	for wait, want := range map[time.Duration][]string{0: nil, messaging.SettleFor: {`"venue":"Mill"`}} {
+		s := channelStage(t)
+		s.Merge(s.now, s.accept(floristsChannel, `{"venue":"Mill"}`))
+		s.Merge(s.now, s.accept("planning", `{"venue":"Barn"}`))
+		s.now = s.now.Add(wait)
+		s.Merge(s.now, s.accept("planning", `{"venue":"Mill"}`))
+		s.wantChannelUpdates(want...)
+		s.wantChannelUpdates()
+	}
+}
+
+func TestACancellationThatMayHaveBeenPublishedIsUndone(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	s.state("booking.cancelled", floristsBooking)
+	s.now = s.now.Add(messaging.SettleFor)
+	s.state("booking.confirmed", floristsBooking)
+	s.wantChannelUpdates("b1")
+}
