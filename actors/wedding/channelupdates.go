@@ -70,7 +70,11 @@ func (cu ChannelUpdates) rolesOn(channel string) []*team.Participant {
 func (cu ChannelUpdates) note(before earlierState, changes []facts.Change, causes []*facts.Statement, now time.Time) {
 	w, due := cu.w, now.Add(messaging.SettleFor).UTC()
 	for _, channel := range cu.followed() {
-		own := collect.First(causes, func(s *facts.Statement) bool { return s.Channel == channel })
+		heard := causes
+		if cu.awaitsRemoval(channel) { // the removal will follow them, so the participant's return must repeat their values
+			heard = nil
+		}
+		own := collect.First(heard, func(s *facts.Statement) bool { return s.Channel == channel })
 		switch {
 		case slices.Contains(before.channels, channel):
 		case len(causes) == 0:
@@ -83,19 +87,26 @@ func (cu ChannelUpdates) note(before earlierState, changes []facts.Change, cause
 				cu.miss(channel, c.Fact, MissedChange{Known: before.values[c.Fact], Due: due})
 			}
 		}
-		if before.list != w.listHash() && !hasList(causes, channel) { // a new start can move the items
+		if before.list != w.listHash() && !hasList(heard, channel) { // a new start can move the items
 			cu.miss(channel, facts.Schedule, MissedChange{Known: before.list, Due: due})
 		}
-		for _, s := range causes {
+		for _, s := range heard {
 			if s.Channel == channel {
 				cu.missOutdated(s, due)
 			}
 		}
 		if w.Lags[channel] != nil {
-			cu.catchUp(channel, causes, due)
+			cu.catchUp(channel, heard, due)
 			cu.forget(channel, before, now)
 		}
 	}
+}
+
+// awaitsRemoval reports whether a removal has yet to be published on a channel.
+func (cu ChannelUpdates) awaitsRemoval(channel string) bool {
+	return slices.ContainsFunc(cu.w.Notices, func(n messaging.Notice) bool {
+		return n.Kind == messaging.NoticeChannel && n.Event.Channel == channel
+	})
 }
 
 // missOutdated notes the values of a statement that have lost the merge although they are the last on its channel, as a replayed

@@ -200,3 +200,14 @@ func TestACancellationThatMayHaveBeenPublishedIsUndone(t *testing.T) {
 	s.state("booking.confirmed", floristsBooking)
 	s.wantChannelUpdates("b1")
 }
+
+func TestAReturnFollowsALateRemoval(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	s.Staffing().Remove("florist", s.now)
+	s.Queue().Add(messaging.Notice{Kind: messaging.NoticeChannel, Event: &event.Event{Channel: floristsChannel}})
+	s.join("florist", "1")
+	s.Merge(s.now, s.accept(floristsChannel, `{"ceremonyTime":"2027-06-12T16:00:00Z","venue":"Mill"}`))
+	s.Queue().Sent(s.Notified)
+	s.wantChannelUpdates("Mill")
+}
