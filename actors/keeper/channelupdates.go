@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // The Keeper appends the updates of the participants' channels itself, so that no patch comes between reading a value and publishing it.
@@ -22,10 +23,15 @@ import (
 // channelRetry is the pause after the log has refused a wedding's updates.
 const channelRetry = 5 * time.Second
 
+// mayUpdateChannels reports whether every running node knows the updates.
+func (s *Service) mayUpdateChannels() bool {
+	return s.Registry.Upgrade().Require(upgrade.After475938d1, "") == nil
+}
+
 // updateChannels publishes the updates that are due on the participants' channels.
 func (k *Keeper) updateChannels(ctx context.Context) error {
 	now, rules := k.Now(), k.w.ChannelUpdates()
-	if len(k.w.Lags) > 0 && k.BesideEarlierRelease() {
+	if len(k.w.Lags) > 0 && !k.mayUpdateChannels() {
 		k.w.Lags = nil
 	}
 	removing := slices.ContainsFunc(k.w.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeChannel })
@@ -65,7 +71,7 @@ func (k *Keeper) scheduleChannels() {
 
 // removalEvents returns the events that take some participants off a wedding on their channels.
 func (k *Keeper) removalEvents(w *wedding.Wedding, leaving []team.Participant) (events []*event.Event) {
-	if len(leaving) == 0 || k.BesideEarlierRelease() {
+	if len(leaving) == 0 || !k.mayUpdateChannels() {
 		return nil
 	}
 	for i := range leaving {
