@@ -14,6 +14,7 @@ import (
 
 // addressParticipants sets the channels of the call for a delivery to the participants. It returns a verdict if there is no call to make.
 func (s *Service) addressParticipants(ctx context.Context, d *event.Delivery, call *event.Call) *contract.Verdict {
+	s.Weddings.AwaitBookings(ctx, d, *call.Event)
 	skipped, err := s.Weddings.ToParticipants(ctx, d, call)
 	if skipped != "" {
 		return &contract.Verdict{Kind: contract.KindDead, Reason: skipped} // see Result.Skipped

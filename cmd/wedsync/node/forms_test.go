@@ -172,6 +172,19 @@ func TestAFormIsPublishedOnceOnEachChannel(t *testing.T) {
 	}
 }
 
+func TestAFormWaitsForTheBookingsJustBeforeIt(t *testing.T) {
+	t.Parallel()
+	a := openCrew(t)
+	a.call("POST /api/events", `{"events":[
+		{"channels":["supplier:dashboard:baker"],"type":"booking.confirmed","payload":{"coupleId":"w1"}},
+		{"channels":["supplier:dashboard:florist"],"type":"booking.cancelled","payload":{"coupleId":"w1"}},
+		{"channels":["form:all:1"],"type":"form.submitted","payload":{"coupleId":"w1","menu":"fish"}}]}`)
+	a.flush()
+	if got := a.dashboardsWith("fish"); got != "cook baker" {
+		t.Errorf("the form has reached %q, want the cook and the baker", got)
+	}
+}
+
 func TestPreviewsShowWhomAFormWouldReach(t *testing.T) {
 	t.Parallel()
 	a := openCrew(t)
