@@ -41,6 +41,9 @@ func (ch *channel) lead(change *router.Change, copies []*event.Event) {
 			change.Finish(ready)
 		}
 	}()
+	if ch.events[0].indexed && slices.ContainsFunc(copies, ch.router.Registry.Owners.DependsOnParticipants) {
+		return // an earlier booking on a copy's channel may not be merged yet
+	}
 	results := collect.Map(copies, ch.router.Route)
 	if !slices.ContainsFunc(results, (*router.Result).NeedsMerge) {
 		ready = results

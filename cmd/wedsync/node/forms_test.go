@@ -290,6 +290,17 @@ func TestASupplierGetsTheChangeBeforeHerBookingAndHerRemoval(t *testing.T) {
 	}
 }
 
+func TestABroadcastDoesNotOvertakeABookingOnItsChannel(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	system := a.ownSystem("baker")
+	a.call("POST /api/events", `{"events":[
+		{"channels":["couple:updates:w1"],"type":"booking.confirmed","payload":{"supplierId":"baker"}},
+		{"channels":["desk:notes","couple:updates:w1"],"type":"note.added","payload":{"coupleId":"w1","receipt":"welcome"}}]}`)
+	a.advanceTo(a.now().Add(time.Minute))
+	a.wantTexts("her system", system.entries(), "welcome")
+}
+
 func TestAnUnreadableWeddingHoldsUpNoOtherForm(t *testing.T) {
 	t.Parallel()
 	a := openCrew(t)
