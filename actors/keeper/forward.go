@@ -33,9 +33,13 @@ func (s *Service) ToParticipants(ctx context.Context, d *event.Delivery, call *e
 	if w == nil {
 		return event.ReasonNoWedding, nil
 	}
+	published, err := s.channelsOf(ctx, d)
+	if err != nil {
+		return "", err
+	}
 	supplier := registry.PayloadID(ev.Payload, facts.SupplierVar)
 	call.Channels = w.Staffing().Channels(d.Recipient, func(p *team.Participant) bool {
-		hasIt := slices.Contains(p.ChannelsOrDefault(), d.Channel)
+		hasIt := slices.ContainsFunc(p.ChannelsOrDefault(), func(channel string) bool { return slices.Contains(published, channel) })
 		return !hasIt && (supplier == "" || supplier == p.Owner[facts.SupplierVar])
 	})
 	if len(call.Channels) == 0 {

@@ -15,6 +15,7 @@ import (
 const (
 	bookingWait     = 3 * time.Second // counted from the event's acceptance, so the waits of a channel's events do not add up
 	bookingLookback = 64              // events of the log
+	copiesApart     = 1024            // how many other events may separate the copies of an event
 )
 
 // AwaitBookings waits for the routing of the bookings that closely precede a delivery to the participants, if they are about its
@@ -52,6 +53,27 @@ func (s *Service) sameWedding(a, b *event.Event) bool {
 	}
 	e, other := s.Index.Meant(first), s.Index.Meant(second)
 	return e != nil && other != nil && e.Key == other.Key
+}
+
+// channelsOf returns the channels on which a delivery's event was published.
+func (s *Service) channelsOf(ctx context.Context, d *event.Delivery) ([]string, error) {
+	channels, want := []string{d.Channel}, 1
+	for round := range 3 { // the event alone says how many copies it has, and those are usually adjacent
+		distance := uint64(want - 1)
+		if round == 2 {
+			distance += copiesApart
+		}
+		events, err := s.eventsAround(ctx, d.EventSeq, distance, distance)
+		for _, ev := range events {
+			if ev.ID == d.EventID && ev.AcceptedAt.Equal(d.AcceptedAt) {
+				channels, want = collect.AppendNew(channels, ev.Channel), ev.Copies
+			}
+		}
+		if err != nil || len(channels) >= want {
+			return channels, err
+		}
+	}
+	return channels, nil
 }
 
 // eventsAround returns the event at a position of the log, and its neighbors on any channel.

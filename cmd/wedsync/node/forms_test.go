@@ -172,6 +172,16 @@ func TestAFormIsPublishedOnceOnEachChannel(t *testing.T) {
 	}
 }
 
+func TestAFormThatIsAlsoPublishedOnADashboardArrivesThereOnce(t *testing.T) {
+	t.Parallel()
+	a := openCrew(t)
+	a.call("POST /api/events", `{"channels":["form:all:1","supplier:dashboard:cook"],"type":"form.submitted","payload":{"coupleId":"w1","menu":"fish"}}`)
+	a.flush()
+	if got := a.dashboardsWith("fish"); got != "florist" {
+		t.Errorf("the form was forwarded to %q, want only the florist", got)
+	}
+}
+
 func TestAFormWaitsForTheBookingsJustBeforeIt(t *testing.T) {
 	t.Parallel()
 	a := openCrew(t)
