@@ -23,7 +23,9 @@ func TestClaims(t *testing.T) {
 		if _, err := seen.Get(t.Context(), ev.ID); !isNotFound(err) {
 			t.Errorf("another release sees the claim: %v", err)
 		}
-		mustAppend(t, j, newEvent(ev.Channel))
+		for range 70 { // more than the search reads at once
+			mustAppend(t, j, newEvent(ev.Channel))
+		}
 		at := mustAppend(t, j, ev)
 		mustAppend(t, j, newEvent(ev.Channel))
 		for id, want := range map[string]uint64{ev.ID: at.Seq, "another": 0} {

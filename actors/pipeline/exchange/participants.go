@@ -19,8 +19,9 @@ func (s *Service) addressParticipants(ctx context.Context, d *event.Delivery, ca
 	if skipped != "" {
 		return &contract.Verdict{Kind: contract.KindDead, Reason: skipped} // see Result.Skipped
 	}
-	if err == nil && time.Since(d.AcceptedAt) > layout.DedupWindow/2 { // the log may have forgotten the ID
-		call.Channels, err = s.channelsWithout(ctx, call, d.AcceptedAt.Add(-logops.Skew))
+	// The log may have forgotten the ID. Even a first attempt must look: another role, or an attempt before a crash, may have published it.
+	if remembered := time.Now().Add(-layout.DedupWindow / 2); err == nil && d.AcceptedAt.Before(remembered) {
+		call.Channels, err = s.channelsWithout(ctx, call, d.AcceptedAt.Add(-logops.Skew), remembered)
 	}
 	switch {
 	case errors.As(err, new(*keeper.UndecodableError)): // it must not hold up the channel's events about other weddings
@@ -33,10 +34,10 @@ func (s *Service) addressParticipants(ctx context.Context, d *event.Delivery, ca
 	return nil
 }
 
-// channelsWithout returns those of a call's channels on which its event has not been published since a time.
-func (s *Service) channelsWithout(ctx context.Context, call *event.Call, since time.Time) (lacking []string, err error) {
+// channelsWithout returns those of a call's channels on which its event has not been published between two times.
+func (s *Service) channelsWithout(ctx context.Context, call *event.Call, since, until time.Time) (lacking []string, err error) {
 	for _, channel := range call.Channels {
-		seq, err := s.Journal.Buckets.AppendedSince(ctx, channel, call.Event.ID, since)
+		seq, err := s.Journal.Buckets.AppendedBetween(ctx, channel, call.Event.ID, since, until)
 		if err != nil {
 			return nil, err
 		}

@@ -60,16 +60,25 @@ func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, kno
 
 // AppendedSince returns the sequence of the channel's first event with the given id since a time, or 0.
 func (s *Set) AppendedSince(ctx context.Context, channel, id string, since time.Time) (seq uint64, err error) {
+	return s.AppendedBetween(ctx, channel, id, since, time.Now().Add(claimMargin))
+}
+
+// AppendedBetween is like AppendedSince, but may leave out the events after until.
+func (s *Set) AppendedBetween(ctx context.Context, channel, id string, since, until time.Time) (seq uint64, err error) {
+	const page = 64
 	subject := s.Shards().EventSubject(channel)
-	first, err := s.Jet.Since(ctx, layout.Events, subject, since)
-	if err != nil || first == 0 {
-		return 0, err
+	next, err := s.Jet.Since(ctx, layout.Events, subject, since)
+	for more := next > 0; more && seq == 0 && err == nil; {
+		read, last := 0, since
+		err = s.Jet.Scan(ctx, layout.Events, subject, next-1, page, func(m *jetstream.RawStreamMsg) {
+			read++
+			next, last = m.Sequence+1, m.Time
+			if ev, err := layout.DecodeEvent(m.Data); err == nil && ev.ID == id {
+				seq = cmp.Or(seq, m.Sequence)
+			}
+		})
+		more = read == page && !last.After(until)
 	}
-	err = s.Jet.Scan(ctx, layout.Events, subject, first-1, 1<<62, func(m *jetstream.RawStreamMsg) {
-		if ev, err := layout.DecodeEvent(m.Data); err == nil && ev.ID == id {
-			seq = cmp.Or(seq, m.Sequence)
-		}
-	})
 	return seq, err
 }
 
