@@ -182,6 +182,20 @@ func TestAFormThatIsAlsoPublishedOnADashboardArrivesThereOnce(t *testing.T) {
 	}
 }
 
+func TestAFormAfterACouplesWeddingsIsAboutTheLatest(t *testing.T) {
+	t.Parallel()
+	a := openCrew(t)
+	for supplier, day := range map[string]int{"cook": -30, "florist": -10, "baker": -5} {
+		a.planForCouple("with-"+supplier, day)
+		a.call("PUT /api/weddings/with-"+supplier+"/participants/"+supplier+"?notify=false", `{}`)
+	}
+	a.call("PATCH /api/weddings/with-baker", `{"status":"cancelled"}`)
+	a.emit("form:all:1", "form.submitted", 0, `"coupleId":"c1","feedback":"lovely"`)
+	if got := a.dashboardsWith("lovely"); got != "florist" {
+		t.Errorf("the feedback has reached %q, want the florist", got)
+	}
+}
+
 func TestAFormWaitsForTheBookingsJustBeforeIt(t *testing.T) {
 	t.Parallel()
 	a := openCrew(t)
