@@ -21,7 +21,7 @@ func (x *index) declared(eventType string) custom.Type {
 
 // appendUndecided appends the routes of the contacts who chose their types before the portal offered this one.
 func (x *index) appendUndecided(routes []*route, segments []string, eventType string) []*route {
-	if !x.declared(eventType).Offered() {
+	if eventType == everyType || !x.declared(eventType).Offered() {
 		return routes
 	}
 	for _, r := range x.patterns.match(segments, laterTypes, nil) {
@@ -34,7 +34,7 @@ func (x *index) appendUndecided(routes []*route, segments []string, eventType st
 
 // withoutHidden removes the matches that lead to suppliers or couples if an event type is internal.
 func (x *index) withoutHidden(found []Match, eventType string) []Match {
-	if !x.declared(eventType).Internal {
+	if custom.IsBuiltIn(eventType) || !x.declared(eventType).Internal {
 		return found
 	}
 	return slices.DeleteFunc(found, func(m Match) bool {

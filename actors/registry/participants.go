@@ -93,18 +93,28 @@ func (o *Owners) addressedTo(ev *event.Event, in *event.Integration, vars map[st
 
 // DependsOnParticipants reports whether the result of [Registry.OtherWedding] may depend on who works on the event's wedding.
 func (o *Owners) DependsOnParticipants(ev *event.Event) bool {
+	if !o.mapsToSupplier(ev) { // the usual case, and the cheapest test
+		return false
+	}
 	supplier, _ := o.Of(ev.Channel)
-	return supplier == nil && o.mapsToSupplier(ev) && len(o.WeddingNames(ev)) > 0
+	return supplier == nil && len(o.WeddingNames(ev)) > 0
 }
 
-// mapsToSupplier reports whether a mapping for an event names a supplier's integration. A category selects only the channel's owners.
+// mapsToSupplier reports whether a mapping for an event names a supplier's integration, except on her own dashboard.
+// A category selects only the channel's owners.
 func (o *Owners) mapsToSupplier(ev *event.Event) bool {
+	var segmentBuf [event.MaxChannelSegments]string
+	var routeBuf [16]*route
+	id, onDashboard := strings.CutPrefix(ev.Channel, team.DashboardPrefix)
 	o.r.mu.RLock()
 	defer o.r.mu.RUnlock()
-	return slices.ContainsFunc(o.r.index.match(strings.Split(ev.Channel, ":"), ev.Type, nil), func(route *route) bool {
+	return slices.ContainsFunc(o.r.index.match(split(ev.Channel, segmentBuf[:0]), ev.Type, routeBuf[:0]), func(route *route) bool {
 		return slices.ContainsFunc(route.mapping.Targets, func(t event.Target) bool {
 			e := o.r.index.entry(t.Integration)
-			return e != nil && belongsToSupplier(&e.Integration)
+			if e == nil || onDashboard && e.Integration.Owner[supplierVar] == id {
+				return false
+			}
+			return belongsToSupplier(&e.Integration)
 		})
 	})
 }
