@@ -2,8 +2,11 @@ package registry
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
@@ -39,6 +42,31 @@ func (x *index) withoutHidden(found []Match, eventType string) []Match {
 	}
 	return slices.DeleteFunc(found, func(m Match) bool {
 		in := &m.Entry.Integration
-		return !event.SeesInternalTypes(in.Owner) || in.Category == event.SupplierDashboards
+		if !event.SeesInternalTypes(in.Owner) || in.Category == event.SupplierDashboards || publishesToOwner(in) {
+			return true
+		}
+		return len(in.Owner) == 0 && x.isForOneOwner(m.route) && !m.route.names(eventType)
 	})
+}
+
+// publishesToOwner reports whether an integration forwards its events to a supplier's dashboard or to a couple's updates.
+func publishesToOwner(in *event.Integration) bool {
+	var settings struct {
+		Channel string `json:"channel"`
+	}
+	vendor, err := adapter.Lookup(in.Vendor)
+	if err != nil || !vendor.Describe().Internal || event.Decode(in.Settings, &settings) != nil {
+		return false
+	}
+	return isOwnersChannel(strings.TrimSpace(settings.Channel))
+}
+
+// isForOneOwner reports whether a mapping is for the channel of one supplier or couple. A target without an owner then counts as theirs.
+func (x *index) isForOneOwner(r *route) bool {
+	return isOwnersChannel(r.mapping.Pattern) && len(literalOwnerSegments(r.segments())) > 0 && !x.shares(r)
+}
+
+// isOwnersChannel reports whether a pattern or a template stands for suppliers' dashboards or couples' updates.
+func isOwnersChannel(name string) bool {
+	return strings.HasPrefix(name, team.DashboardPrefix) || strings.HasPrefix(name, "couple:updates:") || strings.HasPrefix(name, "wedding:updates:")
 }

@@ -14,6 +14,11 @@ func TestAnInternalTypeReachesNoSupplier(t *testing.T) {
 	product.call("PUT /api/integrations/dashboards", `{"vendor":"supplier-dashboards","everybody":true,"settings":{"channel":"supplier:copies:kim"}}`)
 	product.call("PUT /api/mappings/dashboards", `{"pattern":"supplier:dashboard:kim","targets":[{"integration":"dashboards"}]}`)
 	backend := product.endpoint("backend", "supplier:dashboard:kim", "", `,"types":["risk.flagged"]`)
+	unasked, everyone := product.endpoint("unasked", "supplier:dashboard:kim", "", ""), product.endpoint("everyone", "supplier:dashboard:*", "", "")
+	for id, channel := range map[string]string{"hers": "supplier:dashboard:kim", "ours": "staff:risks"} {
+		product.call("PUT /api/integrations/"+id, `{"vendor":"project-management","everybody":true,"settings":{"channel":%q}}`, channel)
+		product.call("PUT /api/mappings/"+id, `{"pattern":"form:*","types":["risk.flagged"],"targets":[{"integration":%q}]}`, id)
+	}
 
 	product.emit("supplier:dashboard:kim", "risk.flagged", 0, `"weddingId":"w1","text":"Secret"`)
 	product.call("PUT /api/mappings/forms", `{"pattern":"form:*","targets":[{"participants":true}]}`)
@@ -23,6 +28,9 @@ func TestAnInternalTypeReachesNoSupplier(t *testing.T) {
 	product.emit("supplier:dashboard:kim", "menu.chosen", 0, `"weddingId":"w1","text":"Fish"`)
 	product.awaitMail("kim@cakes.test", "Fish")
 	wantWords(t, "the backend's first event", backend(), "Secret")
+	wantWords(t, "the first event of the webhook for all dashboards", everyone(), "Secret")
+	wantWords(t, "the first event of the webhook for her dashboard", unasked(), "!Secret")
+	wantWords(t, "the staff's channel", product.get("channels/staff:risks/history").text, "Forwarded")
 	wantWords(t, "the forwarded events", product.get("channels/supplier:copies:kim/history").text, "Fish", "!Secret")
 	for _, mail := range product.mailsTo("kim@cakes.test") {
 		wantWords(t, "her mail", mail, "!Secret")
