@@ -54,7 +54,7 @@ type Event struct {
 	// Heavy is set if both its caller and its wedding or channel had published much more than others just before. During a
 	// backlog, it waits for the other events of its class.
 	Heavy bool `json:"heavy,omitempty"`
-	// Originals is set only if sanitizing has changed what the product published. No response has it; see [WithoutOriginals].
+	// Originals is set only if sanitizing has changed what the product published. Among responses, only data exports have it.
 	Originals Originals `json:"originals,omitempty" hidden:"true"`
 
 	// RoutedAgency is set when a delivery of the event is checked again. It is the agency that the wedding had at routing.

@@ -118,7 +118,7 @@ func (r *Router) fates(ctx context.Context, matches []registry.Match, ev *event.
 	all := make(map[addressee]Fate, len(matches))
 	for _, m := range matches {
 		d, _, skipped, err := r.dryRun(ctx, m, ev, r.Now().UTC())
-		f := Fate{Mapping: m.Mapping, Outcome: fateSent, body: d.Body}
+		f := Fate{Mapping: m.Mapping, Outcome: fateSent, body: PublicBody(d)}
 		switch {
 		case err != nil:
 			f.Outcome, f.Reason, f.Detail = fateDead, Reason(err), err.Error()

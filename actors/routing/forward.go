@@ -3,6 +3,7 @@ package routing
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"strings"
 	"time"
 
@@ -50,4 +51,16 @@ func (r *Router) dryRun(ctx context.Context, match registry.Match, ev *event.Eve
 		channels, skipped, err = r.Participants(ctx, match, d, ev)
 	}
 	return d, channels, skipped, err
+}
+
+// PublicBody returns a delivery's body as clients may read it. A delivery to another channel carries its event's [event.Originals].
+func PublicBody(d *event.Delivery) json.RawMessage {
+	var fields map[string]json.RawMessage
+	vendor, err := adapter.Lookup(d.Vendor)
+	if err != nil || !vendor.Describe().Internal || event.Decode(d.Body, &fields) != nil || fields["originals"] == nil {
+		return d.Body
+	}
+	delete(fields, "originals")
+	public, _ := event.Encode(fields) // it has just been decoded
+	return public
 }

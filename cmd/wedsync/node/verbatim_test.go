@@ -102,3 +102,15 @@ func TestOnlyWebhooksGetTheProductsMarkup(t *testing.T) {
 		t.Errorf("%d events and %d copies are left after the erasure, want 2 of each", len(direct), len(copies))
 	}
 }
+
+func TestAForwardedEventShowsNoOriginals(t *testing.T) {
+	t.Parallel()
+	product := openStudio(t)
+	product.call("PUT /api/integrations/copies", `{"vendor":"project-management","everybody":true,"settings":{"channel":"copies:{missing}"}}`)
+	product.call("PUT /api/mappings/copies", `{"pattern":"pages:*","targets":[{"integration":"copies"}]}`)
+	product.call("POST /api/channels/pages:1/publish", `{"type":"page.saved","payload":%s}`, markedUp)
+	product.flush()
+	wantWords(t, "the dead letter", product.get("dead-letters/1").text, `"via":["copies"]`, "!hidden", "!originals")
+	compared := product.call("POST /api/mappings/preview", `{"mapping":{"id":"copies","pattern":"pages:*","fields":{"html":"'none'"},"targets":[{"integration":"copies"}]}}`)
+	wantWords(t, "the comparison", compared.text, "wine: open", "!hidden", "!originals")
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/op/period"
@@ -189,6 +190,7 @@ func (svc *Service) getDead(ctx context.Context, in *DeadRef) (*BuriedLetter, er
 		return nil, err
 	}
 	b.Letter.Event.Originals = nil
+	b.Letter.Delivery.Body = routing.PublicBody(&b.Letter.Delivery)
 	if l := b.Letter; visible.HidesAnswers(op.CallerOf(ctx), l.Delivery.Channel) { // the caller may still see why it failed, and replay it
 		l.Delivery.Body, l.Event.Payload = json.RawMessage("null"), json.RawMessage("null")
 	}
