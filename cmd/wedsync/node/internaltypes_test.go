@@ -3,6 +3,8 @@ package node_test
 import (
 	"net/http"
 	"testing"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 func TestAnInternalTypeReachesNoSupplier(t *testing.T) {
@@ -46,5 +48,24 @@ func TestAnInternalTypeReachesNoSupplier(t *testing.T) {
 	}
 	if status, body := product.try("PUT /api/event-types/timeline.updated", `{"internal":true}`); status != http.StatusUnprocessableEntity {
 		t.Errorf("hiding a built-in type: %d %s", status, body)
+	}
+}
+
+func TestSavingAMappingKeepsTheTypesThatAreOfferedLater(t *testing.T) {
+	t.Parallel()
+	product := openStudio(t)
+	chosen := []string{event.TypeTimelineUpdated, event.TypeSetupChanged}
+	_, err := product.Registry.PutMapping(t.Context(), event.Mapping{
+		ID: "kim", Pattern: "supplier:dashboard:kim", Types: chosen, Offered: chosen, Targets: []event.Target{{Integration: "email"}},
+	})
+	product.must(err)
+	for _, tt := range []struct {
+		types string
+		want  bool
+	}{{`"setup.changed","timeline.updated"`, true}, {`"setup.changed"`, false}} {
+		product.call("PUT /api/mappings/kim", `{"name":"Kim","pattern":"supplier:dashboard:kim","types":[%s],"targets":[{"integration":"email"}]}`, tt.types)
+		if got, _ := product.Registry.Mapping("kim"); (len(got.Offered) > 0) != tt.want {
+			t.Errorf("with the types %s, the mapping has become %+v", tt.types, got)
+		}
 	}
 }

@@ -150,6 +150,7 @@ func IDOfForm(ctx context.Context, token string) string {
 
 func (svc *Service) storeMapping(ctx context.Context, id string, b *Mapping) (*Mapping, error) {
 	wanted := b.Event(id)
+	svc.keepOffered(&wanted)
 	if err := svc.admitMapping(ctx, &wanted); err != nil {
 		return nil, err
 	}
@@ -163,6 +164,14 @@ func (svc *Service) storeMapping(ctx context.Context, id string, b *Mapping) (*M
 		return nil, err
 	}
 	return new(svc.View(stored)), nil
+}
+
+// keepOffered lets a contact's mapping keep matching the types that are offered later, unless the caller has chosen other types.
+func (svc *Service) keepOffered(m *event.Mapping) {
+	stored, _ := svc.cfg.Registry.Mapping(m.ID)
+	if slices.Equal(slices.Sorted(slices.Values(stored.Types)), slices.Sorted(slices.Values(m.Types))) {
+		m.Offered = stored.Offered
+	}
 }
 
 func (svc *Service) deleteMapping(ctx context.Context, in *Ref) (err error) {

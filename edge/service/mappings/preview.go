@@ -31,6 +31,7 @@ func (svc *Service) previewMapping(ctx context.Context, in *op.Body[PreviewMappi
 	if stored, there := svc.cfg.Registry.Mapping(asked); there && svc.mappingProblem(who, &stored) != nil {
 		m.ID = op.NewID(mappingIDs) // treat another owner's mapping as nonexistent, and leave it in effect
 	}
+	svc.keepOffered(&m)
 	patterns := []string{m.Pattern}
 	if stored, err := svc.Visible(ctx, m.ID); err == nil && stored.Pattern != m.Pattern {
 		patterns = append(patterns, stored.Pattern)
