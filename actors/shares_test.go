@@ -234,6 +234,27 @@ func TestDeadShareEvictsOnlyTheOwnersOldest(t *testing.T) {
 	}
 }
 
+func TestAWebhookWithAnUnknownNameEvictsNothing(t *testing.T) {
+	t.Parallel()
+	n := startAs(t, node{deadBytes: smallPart, now: time.Now})
+	n.connect("studio", newSink(t))
+	keep := func(id, reason string) error {
+		return n.KeepWebhook(t.Context(), &event.DeadLetter{
+			V: event.Version, Reason: reason, Incoming: &event.IncomingWebhook{Raw: make([]byte, smallShare/2)},
+			Delivery: event.Delivery{V: event.Version, ID: id, Integration: "studio", Body: []byte("{}")}, Event: event.Event{V: event.Version, Payload: []byte("{}")},
+		})
+	}
+	if err := keep("first", event.ReasonUnknownName); err != nil {
+		t.Fatal(err)
+	}
+	if err := keep("second", event.ReasonUnknownName); !errors.Is(err, journal.ErrFull) || n.letters(1)[0].Letter.Delivery.ID != "first" {
+		t.Fatalf("an unknown name in a full share: %v", err)
+	}
+	if err := keep("refused", "webhook_undecodable"); err != nil || n.letters(1)[0].Letter.Delivery.ID != "refused" {
+		t.Errorf("a refused webhook in a full share: %v", err)
+	}
+}
+
 // Dead letters from before the limit are not purged, and discarding them makes room again.
 func TestDeadShareKeepsExistingDeadLetters(t *testing.T) {
 	t.Parallel()

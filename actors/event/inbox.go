@@ -7,11 +7,9 @@ import (
 
 // Inbox summarizes the webhooks recently received from an integration.
 type Inbox struct {
-	TakenAt time.Time `json:"takenAt,omitzero"`  // when the last webhook was accepted, accurate to a few seconds
-	Taken   string    `json:"taken,omitempty"`   // type of that webhook's first event
-	Refused []Refusal `json:"refused,omitempty"` // the latest rejection for each code, newest first
-	// Since is when the first webhook arrived, or the first after eight days without any.
-	Since   time.Time     `json:"since,omitzero"`
+	TakenAt time.Time     `json:"takenAt,omitzero"`  // when the last webhook was accepted, accurate to a few seconds
+	Taken   string        `json:"taken,omitempty"`   // type of that webhook's first event
+	Refused []Refusal     `json:"refused,omitempty"` // the latest rejection for each code, newest first
 	Unknown []UnknownName `json:"unknown,omitempty"` // oldest first
 }
 
@@ -19,7 +17,7 @@ type Inbox struct {
 type UnknownName struct {
 	Name    string    `json:"name"` // such as "type event.updated" or "field data.headcount"
 	FirstAt time.Time `json:"firstAt"`
-	LastAt  time.Time `json:"lastAt"` // accurate to an hour
+	LastAt  time.Time `json:"lastAt"` // accurate to a day
 	Kept    int       `json:"kept"`   // the number of its webhooks that became dead letters
 }
 
@@ -38,19 +36,14 @@ const (
 	refusalLifetime = 24 * time.Hour
 )
 
-// A name that appears soon after an integration's first webhook is probably one that the vendor always sends, so only samples
-// of its webhooks are kept. A later name may be the result of a renaming, and all its webhooks may have to be replayed.
+// Limits on an inbox's unknown names. The whole inbox expires after eight days without a write.
 const (
-	learningPeriod  = 24 * time.Hour
-	keptSamples     = 50
-	keptOfNewName   = 1000
-	keptPeriod      = 7 * 24 * time.Hour // after a name's first webhook
 	maxUnknownNames = 200
-	unknownLifetime = 30 * 24 * time.Hour // after a name's last webhook
+	unknownLifetime = 7 * 24 * time.Hour // after a name's last webhook
 )
 
-// NoteUnknown records the unknown names of a webhook, and reports whether to keep that webhook, and whether it is the first with one of them.
-func (b *Inbox) NoteUnknown(names []string, now time.Time) (keep, first bool) {
+// NoteUnknown records the unknown names of a webhook, and whether it has become a dead letter.
+func (b *Inbox) NoteUnknown(names []string, kept bool, now time.Time) {
 	b.Unknown = slices.DeleteFunc(b.Unknown, func(u UnknownName) bool { return now.Sub(u.LastAt) > unknownLifetime })
 	for _, name := range names {
 		at := slices.IndexFunc(b.Unknown, func(u UnknownName) bool { return u.Name == name })
@@ -58,19 +51,12 @@ func (b *Inbox) NoteUnknown(names []string, now time.Time) (keep, first bool) {
 			if at = len(b.Unknown); at >= maxUnknownNames {
 				continue
 			}
-			b.Unknown, first = append(b.Unknown, UnknownName{Name: name, FirstAt: now}), true
+			b.Unknown = append(b.Unknown, UnknownName{Name: name, FirstAt: now})
 		}
-		u, limit := &b.Unknown[at], keptOfNewName
-		if u.FirstAt.Sub(b.Since) < learningPeriod {
-			limit = keptSamples
-		}
-		u.LastAt = now
-		if u.Kept < limit && now.Sub(u.FirstAt) < keptPeriod {
-			u.Kept++
-			keep = true
+		if b.Unknown[at].LastAt = now; kept {
+			b.Unknown[at].Kept++
 		}
 	}
-	return keep, first
 }
 
 // Refuse records a rejected webhook.

@@ -164,7 +164,7 @@ const (
 		`"nextProbe":"2026-06-20T13:00:00.123456789Z",` +
 		`"lastProbe":{"at":"2026-06-20T13:00:00.123456789Z","ok":true,"reason":"r","duration":"1s"},` +
 		`"inbox":{"takenAt":"2026-06-20T13:00:00.123456789Z","taken":"booking.updated","refused":[{"at":"2026-06-20T13:00:00.123456789Z","code":"c","detail":"d","verified":true}],` +
-		`"since":"2026-06-20T13:00:00.123456789Z","unknown":[{"name":"n","firstAt":"2026-06-20T13:00:00.123456789Z","lastAt":"2026-06-20T13:00:00.123456789Z","kept":1}]},` +
+		`"unknown":[{"name":"n","firstAt":"2026-06-20T13:00:00.123456789Z","lastAt":"2026-06-20T13:00:00.123456789Z","kept":1}]},` +
 		`"since":"2026-06-20T13:00:00.123456789Z","late":6,"behind":true,"waitingSince":"2026-06-20T13:00:00.123456789Z","attempts":7,"unsent":8,` +
 		`"refusals":13,"stoppedBy":"office","unreviewed":14,"shared":{"addresses":9,"pending":10,"held":11,"waitingSince":"2026-06-20T13:00:00.123456789Z"},"condition":"refused","deadLetters":12}`
 )
@@ -211,7 +211,7 @@ func TestWireFormat(t *testing.T) {
 			Refusals: 13, StoppedBy: "office", Unreviewed: 14, Shared: event.SharedHealth{Addresses: 9, Pending: 10, Scheduled: 11, WaitingSince: accepted}, Condition: event.ConditionRefused, DeadLetters: 12,
 			Inbox: &event.Inbox{
 				TakenAt: accepted, Taken: "booking.updated", Refused: []event.Refusal{{At: accepted, Code: "c", Detail: "d", Verified: true}},
-				Since: accepted, Unknown: []event.UnknownName{{Name: "n", FirstAt: accepted, LastAt: accepted, Kept: 1}},
+				Unknown: []event.UnknownName{{Name: "n", FirstAt: accepted, LastAt: accepted, Kept: 1}},
 			},
 		},
 	} {

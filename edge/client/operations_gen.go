@@ -1288,7 +1288,6 @@ type ImportedRow struct {
 // Inbox defines model for Inbox.
 type Inbox struct {
 	Refused []Refusal     `json:"refused,omitzero"`
-	Since   time.Time     `json:"since,omitzero"`
 	Taken   string        `json:"taken,omitzero"`
 	TakenAt time.Time     `json:"takenAt,omitzero"`
 	Unknown []UnknownName `json:"unknown,omitzero"`

@@ -72,6 +72,7 @@ type Seen interface {
 
 // Inboxes stores the recent outcomes of each integration's webhooks. registry.Inboxes implements it.
 type Inboxes interface {
+	Get(ctx context.Context, id string) (*event.Inbox, error)
 	Change(ctx context.Context, id string, change func(*event.Inbox)) error
 }
 

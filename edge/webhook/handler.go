@@ -27,8 +27,9 @@ type Handler struct {
 	refusals *refusals
 	notes    *window.Counter[string] // limits inbox writes, by integration and outcome
 	kept     *window.Counter[string] // the KiB of new dead letters, by integration and kind
-	routine  *window.Counter[string] // exhausted for the unknown names whose webhooks are no longer kept
+	samples  *window.Counter[string] // new dead letters, by integration and unknown name
 	perHour  map[string]int          // the vendors' own hourly limits
+	personal map[string]bool         // the vendors that carry people's messages
 	limits   ingest.Limits           // for the body of a vendor webhook
 	channel  ingest.Limits           // for the body of a channel event
 }
@@ -60,13 +61,14 @@ func New(cfg Config) (*Handler, error) {
 		refusals: newRefusals(cfg.RefusalsPerMinute),
 		notes:    window.New[string](time.Minute),
 		kept:     window.New[string](24 * time.Hour),
-		routine:  window.New[string](time.Hour),
+		samples:  window.New[string](24 * time.Hour),
 		perHour:  map[string]int{},
+		personal: map[string]bool{},
 		limits:   ingest.Limits{Bytes: cfg.MaxBytes, Depth: maxDepth, Keys: maxKeys, Elements: maxElements}.WithDefaults(),
 		channel:  ingest.Limits{}.Around(),
 	}
 	for _, d := range vendors.All() {
-		h.perHour[d.Vendor] = d.Limits.WebhooksPerHour
+		h.perHour[d.Vendor], h.personal[d.Vendor] = d.Limits.WebhooksPerHour, d.Reach.Personal()
 	}
 	return h, nil
 }

@@ -41,6 +41,7 @@ func TestMain(m *testing.M) {
 type node struct {
 	*ingest.Ingest
 	url      string
+	handler  *webhook.Handler
 	journal  *journal.Journal
 	registry *registry.Registry
 	metrics  *prometheus.Registry
@@ -152,6 +153,7 @@ func start(tb testing.TB, change func(*webhook.Config)) *node {
 	}
 	h, err := webhook.New(cfg)
 	must(tb, err)
+	n.handler = h
 	srv := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{h.Mount}})
 	addr, err := srv.Start(tb.Context())
 	must(tb, err)

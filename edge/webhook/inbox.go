@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -55,48 +54,36 @@ func (h *Handler) recordIgnored(c *call, got *contract.Reception) {
 	})
 }
 
-// recordUnknown records a webhook's unknown names in the integration's inbox, with the result of [event.Inbox.NoteUnknown].
-func (h *Handler) recordUnknown(c *call, names []string) (keep, first bool) {
-	err := h.changeInbox(c, func(b *event.Inbox) { keep, first = b.NoteUnknown(names, c.now.UTC()) })
-	if err == nil && !keep {
-		h.routine.Add(routineKey(c, names), unlimited, unlimited, 0, c.now)
+// isRepeat reports whether earlier dead letters of the integration had all of these unknown names. In doubt, it reports false.
+func (h *Handler) isRepeat(ctx context.Context, c *call, names []string) bool {
+	if h.cfg.Inboxes == nil {
+		return false
 	}
-	return keep || err != nil, first
+	b, _ := h.cfg.Inboxes.Get(ctx, c.id) // nil after an error
+	if b == nil {
+		return false
+	}
+	b.NoteUnknown(names, false, c.now) // in this copy, it adds the new names that there is room for
+	return !slices.ContainsFunc(b.Unknown, func(u event.UnknownName) bool { return u.Kept == 0 && slices.Contains(names, u.Name) })
 }
 
-// isRoutine reports whether this node has learned within the last hour that webhooks with these names are not kept. They then
-// cost neither a read nor a write.
-func (h *Handler) isRoutine(c *call, names []string) bool {
-	allowed, _ := h.routine.Allow(routineKey(c, names), unlimited, c.now)
-	return !allowed
-}
-
-// unlimited is a limit that webhooks alone never reach.
-const unlimited = 1 << 30
-
-func routineKey(c *call, names []string) string { return eventID(c.id, strings.Join(names, ",")) }
-
+// note changes the integration's inbox, unless it has just been changed several times for this code.
 func (h *Handler) note(c *call, code string, change func(*event.Inbox)) {
 	if !c.known {
 		return
 	}
 	if ok, _ := h.notes.Allow(c.id+" "+code, inboxNotes, c.now); ok {
-		_ = h.changeInbox(c, change) // best effort; the next webhook updates the inbox again
+		h.changeInbox(c, change)
 	}
 }
 
-func (h *Handler) changeInbox(c *call, change func(*event.Inbox)) error {
+func (h *Handler) changeInbox(c *call, change func(*event.Inbox)) {
 	if h.cfg.Inboxes == nil {
-		return nil
+		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), inboxTimeout)
 	defer cancel()
-	return h.cfg.Inboxes.Change(ctx, c.id, func(b *event.Inbox) {
-		if c.verified && b.Since.IsZero() {
-			b.Since = c.now.UTC()
-		}
-		change(b)
-	})
+	_ = h.cfg.Inboxes.Change(ctx, c.id, change) // best effort; the next webhook updates the inbox again
 }
 
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?`)

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -24,7 +25,12 @@ const (
 	// keptBytesPerDay limits the dead letters that a node adds for an integration's refused webhooks, and again for those with
 	// unknown names. Failed deliveries need the room too.
 	keptBytesPerDay = 8 << 20
+	// samplesPerDay limits the dead letters that a node adds for each of an integration's unknown names.
+	samplesPerDay = 200
 )
+
+// errLimit marks a webhook that a retry would not help to keep.
+var errLimit = errors.New("the limit for kept webhooks")
 
 // inboundRecipient is the recipient in the dead letter of a webhook. No mapping can name it, so no release sends the letter to a vendor.
 const inboundRecipient = "(wedsync)"
@@ -36,23 +42,31 @@ func (h *Handler) keep(ctx context.Context, c *call, v *verified, got *decoded, 
 		got.Unknown = slices.Compact(slices.Sorted(slices.Values(append(a.unusable, got.Unknown...))))
 	}
 	reason, detail := faultOf(got, a, failure)
-	if reason == "" || h.cfg.DeadLetters == nil || len(got.Signals) > 0 { // signals have had their effect, and may hold tokens
+	if reason == "" || h.cfg.DeadLetters == nil {
 		return nil
 	}
-	if _, mail := v.conn.(contract.RawReceiver); mail && !v.channelEvent { // anyone can send a mail
+	if h.personal[v.in.Vendor] && !v.channelEvent { // anyone can write to these vendors, and their webhooks hold tokens
 		return nil
 	}
-	if reason == event.ReasonUnknownName && h.isRoutine(c, got.Unknown) {
+	sample := reason == event.ReasonUnknownName
+	hasRoom := func(name string) bool { return h.samples.Count(c.id+" "+name, c.now) < samplesPerDay }
+	if sample && c.replayed == nil && !slices.ContainsFunc(got.Unknown, hasRoom) {
 		return nil
 	}
 	l := h.letterOf(ctx, c, v, got, a)
 	l.Reason, l.Detail = reason, detail
 	err := h.addOnce(journal.Patient(ctx), c, l, got.Unknown)
-	if errors.Is(err, journal.ErrUnavailable) || errors.Is(err, journal.ErrClosed) {
+	if err == nil {
+		return nil
+	}
+	lasting := errors.Is(err, errLimit) || errors.As(err, new(*upgrade.UnfinishedError)) || sample && errors.Is(err, journal.ErrFull)
+	mayPublishTwice := sample && len(a.Events) > 0 && v.id == "" && c.replayed == nil
+	if !lasting && !mayPublishTwice {
 		return logFailed(err)
 	}
-	if err != nil {
-		h.audit(c, "not_kept", err.Error())
+	h.audit(c, "not_kept", err.Error())
+	if sample {
+		h.note(c, reason, func(b *event.Inbox) { b.NoteUnknown(got.Unknown, false, c.now.UTC()) })
 	}
 	return nil
 }
@@ -73,35 +87,39 @@ func faultOf(got *decoded, a *response, failure error) (reason, detail string) {
 	return "", ""
 }
 
-// addOnce stores a dead letter within the limits, unless an earlier attempt of its sender has led to one.
+// addOnce stores a dead letter within the limits, unless an earlier attempt of its sender has led to one. Only a stored letter
+// counts toward the limits. The letter from a replay replaces another, and is exempt.
 func (h *Handler) addOnce(ctx context.Context, c *call, l *event.DeadLetter, unknown []string) error {
-	d := &l.Delivery
+	const kib = 1 << 10
+	d, sample := &l.Delivery, l.HasUnknownName()
+	budget := fmt.Sprint(c.id, " ", sample)
 	if c.replayed == nil {
+		if max(len(d.Body), len(l.Incoming.Raw)) > maxKeptBytes {
+			return fmt.Errorf("the body is larger than %d bytes, %w", maxKeptBytes, errLimit)
+		}
+		if h.kept.Count(budget, c.now) >= keptBytesPerDay/kib {
+			return fmt.Errorf("the integration has reached %d bytes per day, %w", keptBytesPerDay, errLimit)
+		}
 		if _, err := h.cfg.Seen.Get(ctx, d.ID); !errors.Is(err, journal.ErrNotFound) {
 			return err
 		}
 	}
-	if l.HasUnknownName() {
-		keep, first := h.recordUnknown(c, unknown)
-		if !keep {
-			return nil
-		}
-		l.Incoming.Repeat = !first
-	}
-	if len(d.Body) > maxKeptBytes || len(l.Incoming.Raw) > maxKeptBytes {
-		return fmt.Errorf("the body is larger than %d bytes", maxKeptBytes)
-	}
-	const kib = 1 << 10
-	budget := fmt.Sprint(c.id, " ", l.HasUnknownName())
-	if ok, _ := h.kept.Allow(budget, keptBytesPerDay/kib, c.now); !ok {
-		return fmt.Errorf("the integration has reached its limit of %d bytes of kept webhooks per day", keptBytesPerDay)
-	}
-	h.kept.Add(budget, keptBytesPerDay/kib, (len(d.Body)+len(l.Incoming.Raw))/kib, 0, c.now)
+	l.Incoming.Repeat = sample && h.isRepeat(ctx, c, unknown)
 	if err := h.cfg.DeadLetters.KeepWebhook(ctx, l); err != nil {
 		return err
 	}
-	_, err := h.cfg.Seen.Put(ctx, d.ID, []byte("0"))
-	return err
+	if sample {
+		h.changeInbox(c, func(b *event.Inbox) { b.NoteUnknown(unknown, true, c.now.UTC()) })
+	}
+	if c.replayed != nil {
+		return nil
+	}
+	_, _ = h.cfg.Seen.Put(ctx, d.ID, []byte("0")) // at worst, a retry is kept too
+	h.kept.Add(budget, keptBytesPerDay/kib, 1+(len(d.Body)+len(l.Incoming.Raw))/kib, 0, c.now)
+	for _, name := range unknown {
+		h.samples.Add(c.id+" "+name, samplesPerDay, 1, 0, c.now)
+	}
+	return nil
 }
 
 // letterOf returns a webhook's dead letter, without the reason.
@@ -114,7 +132,7 @@ func (h *Handler) letterOf(ctx context.Context, c *call, v *verified, got *decod
 	}
 	if a != nil {
 		request.Published = make([]string, len(got.Messages))
-		copy(request.Published, h.hashes(ctx, v))
+		copy(request.Published, h.hashes(ctx, v, *got))
 		for _, refused := range a.Refused {
 			request.Published[refused.Message] = ""
 		}
@@ -177,8 +195,10 @@ func (h *Handler) subjectOf(c *call, v *verified, got *decoded) event.Event {
 }
 
 // hashes returns a hash of each message of a webhook, or "" for one that cannot be read.
-func (h *Handler) hashes(ctx context.Context, v *verified) []string {
-	got, _ := h.decode(ctx, v, nil) // without messages after an error
+func (h *Handler) hashes(ctx context.Context, v *verified, got decoded) []string {
+	if contract.FormatOf(v.conn) != nil { // got lacks the echoes, which depend on the wedding's state
+		got, _ = h.decode(ctx, v, nil) // without messages after an error
+	}
 	all := make([]string, len(got.Messages))
 	for i, m := range got.Messages {
 		if m.Err == nil {

@@ -118,16 +118,19 @@ func (h *Handler) restore(l *event.DeadLetter) (*call, *verified, error) {
 // published then is left out, unless it now reads differently.
 func (h *Handler) decodeAgain(ctx context.Context, l *event.DeadLetter, v *verified, with decoder) (decoded, error) {
 	got, err := h.decode(ctx, v, with)
-	hashes, published := h.hashes(ctx, v), l.Incoming.Published
+	hashes, published := h.hashes(ctx, v, got), l.Incoming.Published
 	for i := range got.Messages {
 		m := &got.Messages[i]
 		original := event.Event{OccurredAt: m.OccurredAt, AcceptedAt: l.Event.AcceptedAt}
 		m.OccurredAt = original.Stamp().Time()
-		switch {
-		case i >= min(len(published), len(hashes)) || published[i] == "":
-		case published[i] == hashes[i]:
+		if i >= len(hashes) {
+			continue
+		}
+		switch wasPublished := i < len(published) && published[i] != ""; {
+		case wasPublished && published[i] == hashes[i]:
 			m.Err = contract.ErrIgnored
-		default: // under its own ID, it would count as a duplicate
+		case wasPublished, // under its own ID, it would count as a duplicate
+			m.ID == "" && v.id == "": // its channel's series may move on between two replays
 			m.ID, m.Body = l.Delivery.ID+"/"+strconv.Itoa(i)+"/"+hashes[i], nil
 		}
 	}

@@ -345,7 +345,12 @@ func (e erasure) inUnreadWebhook(d *event.Delivery) bool {
 	if d.Kind != origin.KindIncoming || d.WeddingID != "" || e.who.Wedding == "" || !bytes.Contains(d.Body, []byte(e.who.Name)) {
 		return false
 	}
-	return regexp.MustCompile(`(?:"|(?i:id)\\?"\s*:\s*)` + regexp.QuoteMeta(e.who.Name) + `[\\",}\s]`).Match(d.Body)
+	quote := `"`
+	if bytes.HasPrefix(d.Body, []byte(quote)) {
+		quote = `\\"`
+	}
+	id := regexp.QuoteMeta(e.who.Name)
+	return regexp.MustCompile(quote + id + quote + `|(?i:id)` + quote + `\s*:\s*` + id + `[\\",}\s]`).Match(d.Body)
 }
 
 // inFailures reports whether an event lists one of the subject's dead letters. Its weddingId may be a couple's number.

@@ -10,6 +10,7 @@ import (
 )
 
 // AddDeadLetter stores a dead letter. If its owner's share is full, the owner's oldest dead letters are evicted first.
+// A webhook with an unknown name is not worth that, and fails with [journal.ErrFull].
 func (s *Shares) AddDeadLetter(ctx context.Context, letter *event.DeadLetter) error {
 	var r Reservation
 	if sh := s.dead.shareOf(letter.Delivery.Integration); sh != nil {
@@ -17,7 +18,7 @@ func (s *Shares) AddDeadLetter(ctx context.Context, letter *event.DeadLetter) er
 		if err != nil {
 			return fmt.Errorf("encode the dead letter: %w", err)
 		}
-		if r, err = sh.reserveDead(ctx, int64(len(data))); err != nil {
+		if r, err = sh.reserveDead(ctx, int64(len(data)), !letter.HasUnknownName()); err != nil {
 			return err
 		}
 	}
@@ -29,7 +30,7 @@ func (s *Shares) AddDeadLetter(ctx context.Context, letter *event.DeadLetter) er
 // reserveDead reserves room for a dead letter. It evicts only as much as the node adds, so an owner who was already
 // above the limit keeps that much. If there is too little to evict, the dead letter is stored anyway, and the credit
 // stays negative until the next eviction.
-func (sh *share) reserveDead(ctx context.Context, size int64) (Reservation, error) {
+func (sh *share) reserveDead(ctx context.Context, size int64, mayEvict bool) (Reservation, error) {
 	if err := sh.lock.Acquire(ctx, 1); err != nil {
 		return Reservation{}, err
 	}
@@ -44,6 +45,9 @@ func (sh *share) reserveDead(ctx context.Context, size int64) (Reservation, erro
 		need := size - sh.credit
 		sh.part.mu.Unlock()
 		if need > 0 {
+			if !mayEvict {
+				return Reservation{}, fmt.Errorf("the owner's share of the dead letters (%s): %w", sh.part.setting, journal.ErrFull)
+			}
 			if err := sh.evict(ctx, need); err != nil {
 				return Reservation{}, err
 			}

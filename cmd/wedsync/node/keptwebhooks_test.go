@@ -187,18 +187,18 @@ func TestAReplayedWebhookDoesNotUndoANewerChange(t *testing.T) {
 func TestWhatAVendorAlwaysSendsRaisesNoAlarm(t *testing.T) {
 	t.Parallel()
 	s := openSender(t, "venuemaster", "")
-	sendMany := func(status int, name, body string) {
+	sendMany := func(count, status int, name, body string) {
 		s.Do(func() {
-			for i := range 60 {
+			for i := range count {
 				s.post(status, senderSecret, fmt.Sprint(name, i), body)
 			}
 		})
 	}
 	const invoice = `{"type":"invoice.paid","data":{"total":5}}`
-	sendMany(200, "invoice", invoice)
-	s.wantLetters(50)
+	sendMany(205, 200, "invoice", invoice)
+	s.wantLetters(200)
 	inbox := s.get("integrations/mill/health").text
-	s.wantTexts("the health", inbox, "type invoice.paid", `"kept":50`, "!degraded", "!dead_letters", "!deadLetters", "!unmapped")
+	s.wantTexts("the health", inbox, "type invoice.paid", `"kept":200`, "!degraded", "!dead_letters", "!deadLetters", "!unmapped")
 	if list := s.get("dead-letters"); len(list.Items) != 1 {
 		t.Errorf("the list without a filter has %d webhooks, want the first", len(list.Items))
 	}
@@ -207,7 +207,7 @@ func TestWhatAVendorAlwaysSendsRaisesNoAlarm(t *testing.T) {
 	s.pass(time.Minute)
 	before, err := s.Journal.Status(t.Context())
 	s.must(err)
-	sendMany(200, "later", invoice)
+	sendMany(5, 200, "later", invoice)
 	after, err := s.Journal.Status(t.Context())
 	s.must(err)
 	for i, stream := range after.Streams {
@@ -216,12 +216,14 @@ func TestWhatAVendorAlwaysSendsRaisesNoAlarm(t *testing.T) {
 		}
 	}
 
+	sendMany(5, 200, "renamed", `{"type":"event.updated","data":{"client_id":"w1","guest_count":77}}`)
+	s.wantLetters(205)
 	s.pass(25 * time.Hour)
-	sendMany(200, "renamed", `{"type":"event.updated","data":{"client_id":"w1","guest_count":77}}`)
-	s.wantLetters(110)
+	sendMany(1, 200, "tomorrow", invoice)
+	s.wantLetters(206)
 	s.setIncoming(venueFix)
 	s.replayAll()
-	s.wantEvents(60)
+	s.wantEvents(5)
 	s.wantGuests(77)
 }
 
@@ -255,8 +257,9 @@ func TestKeptWebhooksFollowTheRulesOfAccessAndErasure(t *testing.T) {
 	s.connect("")
 	s.send(422, "a", `{ "type":"a.b","data":{"kunde":"w1","note":"Orangery"}}`)
 	s.send(422, "b", `{"type":"a.b","data":{"clientId":77,"note":"Vineyard"}}`)
-	s.send(422, "c", `{"type":"a.b","data":{"clientId":"w12","guests":77,"mail":"zoe@guests.test"}}`)
-	letter := s.wantLetters(3)[0]
+	s.send(422, "c", `{"type":"a.b","data":{"clientId":"w12","guests":77,"street":"77 Main Street","sizes":["77, 78","77\" wide"],"mail":"zoe@guests.test"}}`)
+	s.send(400, "d", `{"kunde":"77", <b>`)
+	letter := s.wantLetters(4)[0]
 	as := func(id string) agency {
 		return s.withKey("dead-letters:read dead-letters:replay integrations:read", `,"owner":{"supplierId":"`+id+`"},"channels":["supplier:dashboard:{supplierId}"]`)
 	}

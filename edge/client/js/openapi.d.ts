@@ -3715,8 +3715,6 @@ export interface components {
         };
         Inbox: {
             refused?: components["schemas"]["Refusal"][];
-            /** Format: date-time */
-            since?: string;
             taken?: string;
             /** Format: date-time */
             takenAt?: string;

@@ -57,6 +57,16 @@ func (w *Counter[K]) Add(key K, limit, n int, age time.Duration, now time.Time) 
 	win.Add(now, age, n)
 }
 
+// Count returns the number of requests for key that are still inside the window.
+func (w *Counter[K]) Count(key K, now time.Time) (sum int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if win := w.all[key]; win != nil {
+		win.Counts(now, func(_ time.Duration, n int) { sum += n })
+	}
+	return sum
+}
+
 // Each calls fn for every count that is still inside its window.
 func (w *Counter[K]) Each(now time.Time, fn func(key K, limit, n int, age time.Duration)) {
 	w.mu.Lock()
