@@ -509,7 +509,7 @@ func TestDeletingAsksAboutPendingDeliveries(t *testing.T) {
 	d := newBench(t)
 	d.do("apply", "--yes", "-f", d.manifest(applyManifest))
 	d.do("integrations", "pause", "crm")
-	d.do("publish", "a:1", "timeline.updated", `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
+	d.do("publish", "a:1", "timeline.updated", `{"coupleId":"c1","supplierId":"42","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
 	d.waitRouted()
 	if got := d.run("integrations", "delete", "crm"); got.code != exitFailed || !strings.Contains(got.errors, "crm has pending deliveries (1)") {
 		t.Errorf("without an answer: %+v", got)
