@@ -211,6 +211,7 @@ func (a *archive) check(ctx context.Context, file string) {
 		}
 	}
 	a.checkSecrets(ctx)
+	a.addOwner(ctx)
 	a.checkWaiting(ctx)
 	if m.Link != "" {
 		a.answer(ctx, m.Link, "confirm", "")

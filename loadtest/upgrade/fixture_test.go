@@ -203,6 +203,13 @@ func (s *fixture) connect(ctx context.Context) {
 	}
 }
 
+// addOwner takes the upgrade's step for a supplier whose integrations get channels that are not hers.
+func (s *fixture) addOwner(ctx context.Context) {
+	s.t.Helper()
+	s.call(ctx, http.MethodPatch, "/api/weddings/c1", `{"couple":"Amélie & Jonas"}`) // the first release has stored no weddings
+	s.call(ctx, http.MethodPut, "/api/weddings/c1/participants/42?notify=false", `{}`)
+}
+
 // webhook sends the same webhook on every call. again says whether the node must report it as a duplicate.
 func (s *fixture) webhook(ctx context.Context, again bool) {
 	s.t.Helper()

@@ -44,6 +44,7 @@ func testStoredData(t *testing.T, clickhouse string, end func(context.Context, *
 	s.ready(ctx)
 	s.store(ctx)
 	s.storeWeddings(ctx)
+	s.addOwner(ctx)
 	before, held := s.shown(ctx), s.health(ctx, couple, func(event.Health) bool { return true })
 	end(ctx, s)
 	s.sims.AnySystem.Faults().Clear()
