@@ -35,7 +35,8 @@ func TestADeclaredMessageReachesTheChats(t *testing.T) {
 	p.wantPrinted("integrations preview telegram supplier:dashboard:42 menu.chosen", "c1 have chosen their menu", "Allergies: nuts, gluten", "!default wording")
 	p.wantPrinted(`integrations preview telegram supplier:dashboard:42 menu.chosen {"formId":"f7"}`, "the default wording replaces message.text")
 	exported := p.run("export").out
-	p.wantPrinted("apply --dry-run -f "+p.manifest(exported[strings.Index(exported, "eventTypes:"):]), "1 unchanged")
+	_, types, _ := strings.Cut(exported, "eventTypes:")
+	p.wantPrinted("apply --dry-run -f "+p.manifest("eventTypes:"+types), "1 unchanged")
 	p.wantOne("export", []string{exported}, "haben ihr Menü gewählt")
 	p.wantPrinted("apply -y -f "+p.manifest(strings.Replace(page.blocks["yaml"][0], "payload.formId", "payload.form", 1)), "line 9", "payload.form", "the example")
 

@@ -53,7 +53,7 @@ func (p *Participant) ChannelsOrDefault() []string {
 // Dashboard returns the default channel of a participant who has a supplierId.
 func (p *Participant) Dashboard() string { return DashboardPrefix + p.Owner[facts.SupplierVar] }
 
-// DashboardPrefix, followed by a supplier's ID, is that supplier's default channel.
+// DashboardPrefix precedes a supplier's ID in that supplier's default channel.
 const DashboardPrefix = "supplier:dashboard:"
 
 // PersonKey returns the key of a participant in Wedding.People.

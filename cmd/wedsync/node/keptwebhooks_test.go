@@ -264,9 +264,10 @@ func TestKeptWebhooksFollowTheRulesOfAccessAndErasure(t *testing.T) {
 		return s.withKey("dead-letters:read dead-letters:replay integrations:read", `,"owner":{"supplierId":"`+id+`"},"channels":["supplier:dashboard:{supplierId}"]`)
 	}
 	s.wantTexts("the owner's dead letter", as("pia").get(letter).text, "Orangery")
-	for _, request := range []string{"GET /api/%s", "POST /api/%s/replay", "POST /api/%s/preview"} {
-		as("tuva").wantError("dead_letter_unknown", fmt.Sprintf(request, letter), map[bool]string{true: "{}"}[strings.HasSuffix(request, "preview")])
-	}
+	stranger := as("tuva")
+	stranger.wantError("dead_letter_unknown", "GET /api/"+letter, "")
+	stranger.wantError("dead_letter_unknown", "POST /api/"+letter+"/replay", "")
+	stranger.wantError("dead_letter_unknown", "POST /api/"+letter+"/preview", "{}")
 
 	s.call("POST /api/weddings/w1/erase", `{}`)
 	s.call("POST /api/weddings/77/erase", `{}`)

@@ -29,6 +29,7 @@ func eachReader(t *testing.T, language string, message *custom.MessageTemplate, 
 	}
 	for _, name := range []string{"email", "slack", "sms", "whatsapp", "whatsapp text"} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			vendor, mode, _ := strings.Cut(name, " ")
 			settings := map[string]any{"language": language}
 			if mode != "" {
@@ -58,9 +59,11 @@ func TestADeclaredMessageReachesEveryReader(t *testing.T) {
 	t.Parallel()
 	ev := chosenMenu("Risotto", "no nuts", formLink)
 	eachReader(t, "en", menuMessage, func(t *testing.T, _ string, conn contract.Connection) {
+		t.Helper()
 		adaptertest.Has(t, adaptertest.Sent(t, conn, ev), "Noor chose Risotto", "Wishes: no nuts", formLink, "!unlisted", "!shortened", "!unsubscribe")
 	})
 	eachReader(t, "de", menuMessage, func(t *testing.T, _ string, conn contract.Connection) {
+		t.Helper()
 		adaptertest.Has(t, adaptertest.Sent(t, conn, ev), "Menü von Noor", "Wishes: no nuts", formLink, "!chose Risotto")
 	})
 }
@@ -68,6 +71,7 @@ func TestADeclaredMessageReachesEveryReader(t *testing.T) {
 func TestAFailedExpressionLosesOnlyItsOwnPart(t *testing.T) {
 	t.Parallel()
 	eachReader(t, "en", menuMessage, func(t *testing.T, _ string, conn contract.Connection) {
+		t.Helper()
 		adaptertest.Has(t, adaptertest.Sent(t, conn, menuForm(`"wishes":["vegan",2],"url":%q`, formLink)), "The menu is chosen", "vegan, 2", formLink)
 		for _, link := range []string{"javascript:alert(1)", "//app.example/f", "https://app.example@other.example/", "https://app.example/" + strings.Repeat("x", 600)} {
 			adaptertest.Has(t, adaptertest.Sent(t, conn, chosenMenu("Risotto", "no nuts", link)), "Noor chose Risotto", "no nuts", "!"+link)
@@ -84,13 +88,16 @@ func TestEveryValueIsListedInThePayloadsOrder(t *testing.T) {
 		"Menu / Sides: rice, peas", "Guests 1: Name: Ana; Seat: (Row: 1)", "Guests 3: x, (y)", "Notes / To: chef",
 	}
 	eachReader(t, "en", nil, func(t *testing.T, _ string, conn contract.Connection) {
+		t.Helper()
 		sent := adaptertest.Sent(t, conn, ev)
 		adaptertest.Has(t, sent, "The menu is chosen", "!None", "!(was", "!shortened")
-		rest, found := sent, false
+		rest := sent
 		for _, line := range lines {
-			if _, rest, found = strings.Cut(rest, line); !found {
+			_, after, found := strings.Cut(rest, line)
+			if !found {
 				t.Fatalf("%q is missing or out of order in %s", line, sent)
 			}
+			rest = after
 		}
 	})
 }
@@ -105,6 +112,7 @@ func TestALongMessageSaysThatItIsShortened(t *testing.T) {
 		return menuForm("%s", strings.Join(fields, ","))
 	}
 	eachReader(t, "de", nil, func(t *testing.T, vendor string, conn contract.Connection) {
+		t.Helper()
 		switch sent := adaptertest.Sent(t, conn, answers(60)); vendor {
 		case "sms", "whatsapp":
 			adaptertest.Has(t, sent, "answer 1!", "(gekürzt)")
@@ -118,6 +126,7 @@ func TestALongMessageSaysThatItIsShortened(t *testing.T) {
 		adaptertest.Has(t, adaptertest.Sent(t, conn, menuForm(`"notes":%q`, strings.Repeat("Wört ", 5000))), "Wört", "(gekürzt)")
 	})
 	eachReader(t, "en", menuMessage, func(t *testing.T, vendor string, conn contract.Connection) {
+		t.Helper()
 		link := formLink + strings.Repeat("x", 550)
 		sent := adaptertest.Sent(t, conn, chosenMenu(strings.Repeat("Fish ", 100), strings.Repeat("word ", 5000), link))
 		adaptertest.Has(t, sent, "Noor chose Fish", "(shortened)", link)
@@ -134,6 +143,7 @@ func TestCustomValuesStayText(t *testing.T) {
 		ev := chosenMenu(markup, markup, `https://app.example/a b"><i>`)
 		noted := menuForm(`"notes":%q,%q:1`, markup, markup)
 		eachReader(t, "en", message, func(t *testing.T, vendor string, conn contract.Connection) {
+			t.Helper()
 			switch vendor {
 			case "email":
 				m := adaptertest.MailOf(t, conn, ev)
@@ -162,6 +172,7 @@ func TestADigestUsesTheDeclaredMessages(t *testing.T) {
 		events = append(events, chosenMenu(fmt.Sprintf("dish %d!", i), fmt.Sprintf("wish %d!", i), fmt.Sprintf("%s%d0", formLink, i)))
 	}
 	eachReader(t, "en", menuMessage, func(t *testing.T, vendor string, conn contract.Connection) {
+		t.Helper()
 		adaptertest.Has(t, adaptertest.Sent(t, conn, events[:2]...), "dish 0!", "wish 0!", formLink+"00", "dish 1!", "wish 1!", formLink+"10")
 		sent := adaptertest.Sent(t, conn, events...)
 		if vendor == "sms" || vendor == "whatsapp" {
@@ -179,6 +190,7 @@ func TestADeclaredMessageFollowsTheWeddingsNews(t *testing.T) {
 	form := string(chosenMenu("Risotto", "no nuts", formLink).Payload)
 	moved := adaptertest.Change("start", adaptertest.ThreePM, adaptertest.FourPM)
 	eachReader(t, "en", menuMessage, func(t *testing.T, _ string, conn contract.Connection) {
+		t.Helper()
 		ev := adaptertest.Changed("menu.chosen", form, func(w *event.WeddingSummary) { w.Net = true }, moved)
 		adaptertest.Has(t, adaptertest.Sent(t, conn, ev), "16:00 (was 15:00)", "Noor chose Risotto", "no nuts", formLink, adaptertest.TestLink)
 		ev = adaptertest.Changed("menu.chosen", form, func(w *event.WeddingSummary) { w.Net, w.Withdrawn, w.Occasion = true, true, event.Removal })
