@@ -129,7 +129,10 @@ func (svc *Service) markUnmapped(all []event.Health) {
 	for i := range all {
 		h := &all[i]
 		e, ok := svc.cfg.Registry.Lookup(h.Integration)
-		if !ok || e.ReceivesOnly || h.State != event.Healthy && h.State != event.Idle {
+		if !ok || h.State != event.Healthy && h.State != event.Idle {
+			continue
+		}
+		if e.ReceivesOnly || h.Integration == event.ParticipantsID { // no mapping names them
 			continue
 		}
 		in := &e.Integration
