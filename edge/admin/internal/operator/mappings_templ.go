@@ -1168,7 +1168,7 @@ func targetFields(t event.Target, names map[string]string, change bool) templ.Co
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 123, ">The wedding's participants (all, or by role)</option></select></label> <label><span class=\"help\">Integration, category or roles</span> <input name=\"to\" list=\"receivers\" value=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 123, ">The wedding's participants</option></select></label> <label><span class=\"help\">Integration, category or roles</span> <input name=\"to\" list=\"receivers\" value=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
