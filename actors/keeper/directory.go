@@ -72,7 +72,11 @@ func (d *Directory) matchesOn(channel string) []registry.Match {
 		return all
 	}
 	ev := &event.Event{Channel: channel, Payload: json.RawMessage(`{}`)}
-	for _, ev.Type = range facts.ChangeTypes() {
+	types := facts.ChangeTypes()
+	if !d.Registry.FiltersTypes(channel) {
+		types = types[:1] // the others have the same matches
+	}
+	for _, ev.Type = range types {
 		chosen, passed := d.Registry.Explain(ev)
 		for _, m := range append(chosen, passed...) {
 			listed := slices.ContainsFunc(all, func(old registry.Match) bool { return old.Entry == m.Entry && old.Recipient == m.Recipient })
