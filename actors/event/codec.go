@@ -1,6 +1,7 @@
 package event
 
 import (
+	"bytes"
 	"errors"
 
 	"github.com/go-json-experiment/json"
@@ -19,6 +20,13 @@ var logJSONOptions = json.JoinOptions(
 
 // Encode encodes v in the JSON format of the log.
 func Encode(v any) ([]byte, error) { return json.Marshal(v, logJSONOptions) }
+
+// EncodeLarge is like Encode, and avoids copying a result of up to size bytes.
+func EncodeLarge(v any, size int) ([]byte, error) {
+	buf := bytes.NewBuffer(make([]byte, 0, size))
+	err := json.MarshalWrite(buf, v, logJSONOptions)
+	return buf.Bytes(), err
+}
 
 // Decode decodes JSON from the log into v.
 func Decode(data []byte, v any) error { return json.Unmarshal(data, v, logJSONOptions) }

@@ -5,10 +5,12 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Encode returns the stored form of a wedding.
-var Encode = encode
+func Encode(w *wedding.Wedding) ([]byte, error) { return encode(w, 0) }
 
 // CommandsKept is the most command IDs that a wedding stores.
 const CommandsKept = commandsKept

@@ -38,7 +38,7 @@ func newOldWedding(t *testing.T, change ...func(*journal.Config)) *oldWedding {
 	_, err := o.Registry.PutMapping(t.Context(), event.Mapping{ID: "own", Pattern: "supplier:dashboard:{supplierId}", Targets: []event.Target{{Category: event.EmailService}}})
 	o.must(err)
 	o.Suppressions = suppression.NewList(o.Common)
-	o.Erased = func(*event.Delivery) bool { return false }
+	o.Erased = func(event.Delivery) bool { return false }
 	o.Ask = func(context.Context, string, keeper.Request) (keeper.Result, error) {
 		return keeper.Result{}, keeper.ErrNoActor
 	}

@@ -50,7 +50,7 @@ func serviceWithoutActors(t *testing.T, now *time.Time) *keeper.Service {
 	s.Ask = func(context.Context, string, keeper.Request) (keeper.Result, error) {
 		return keeper.Result{}, keeper.ErrNoActor
 	}
-	s.Erased = func(*event.Delivery) bool { return false }
+	s.Erased = func(event.Delivery) bool { return false }
 	s.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
 	return s
 }

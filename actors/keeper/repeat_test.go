@@ -30,7 +30,7 @@ func newCrashTest(t *testing.T) *crashTest {
 	c := &crashTest{t: t, now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
 	c.Service = keepertest.ServiceWithOneWedding(t, &c.now, "")
 	c.Suppressions = suppression.NewList(c.Common)
-	c.Erased = func(*event.Delivery) bool { return false }
+	c.Erased = func(event.Delivery) bool { return false }
 	c.Ask = noActor
 	c.do(move("k1", 0, "Orangery"))
 	c.do(hire("harp"))

@@ -48,5 +48,5 @@ func (k *Keeper) erased(stamp event.Stamp, id, to string) bool {
 	if id == k.id && k.exists() {
 		id = k.w.ID // the key may be another wedding's ID
 	}
-	return k.Erased(&event.Delivery{EventSeq: stamp.Seq, AcceptedAt: time.UnixMicro(stamp.Accepted), WeddingID: facts.PublicID(id), Recipient: to})
+	return k.Erased(event.Delivery{EventSeq: stamp.Seq, AcceptedAt: time.UnixMicro(stamp.Accepted), WeddingID: facts.PublicID(id), Recipient: to})
 }

@@ -48,7 +48,7 @@ type Service struct {
 	// Compose is compose.Composer.Preview.
 	Compose func(w *wedding.Wedding, r Routed, events []*event.Event, token string) []*event.Event
 	// Erased reports whether a delivery belongs to a couple or a person who was erased after its event was accepted.
-	Erased func(*event.Delivery) bool
+	Erased func(event.Delivery) bool
 	// Unheard returns why the replies to an agency's mails may not arrive, or nil.
 	Unheard func(ctx context.Context, agency string) *readiness.Unheard
 	// Leads reports whether this node maintains the weddings; see [Maintainer.Run].

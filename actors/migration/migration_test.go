@@ -34,7 +34,7 @@ func newInstallation(t *testing.T) *installation {
 	in := &installation{t: t, now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
 	s := keepertest.ServiceWithOneWedding(t, &in.now, "")
 	s.Suppressions = suppression.NewList(s.Common)
-	s.Erased = func(*event.Delivery) bool { return false }
+	s.Erased = func(event.Delivery) bool { return false }
 	s.Leads = func() bool { return true }
 	s.Ask = func(context.Context, string, keeper.Request) (keeper.Result, error) {
 		return keeper.Result{}, keeper.ErrNoActor

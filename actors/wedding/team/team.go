@@ -42,7 +42,7 @@ func (tm Team) ParticipantOn(channel string) *Participant {
 
 // ParticipantsOf returns the roles of a person. There are none if the person is not a participant.
 func (tm Team) ParticipantsOf(key string) []*Participant {
-	return slices.DeleteFunc(tm.Active(), func(p *Participant) bool { return !p.hasKey(key) })
+	return collect.Filter(tm, func(p *Participant) bool { return p.Removed.IsZero() && p.hasKey(key) })
 }
 
 // BookingsOf returns the bookings of the participant that an owner is, in all of that person's roles.
