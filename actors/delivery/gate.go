@@ -19,7 +19,7 @@ const (
 
 // slotsPerConnection is how many slots a mail account may hold for each of its connections. More mails would only wait for a
 // connection, where owners do not take turns.
-const slotsPerConnection = 7
+const slotsPerConnection = 3
 
 // firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.
 const firstCallFactor = 4

@@ -35,8 +35,8 @@ func TestSlotsOfOneHostOrAccount(t *testing.T) {
 		"a higher limit for the integration":     {call: delivery.Call{Limit: 300}, integrations: 1, calls: 500, want: 300},
 		"first calls pass the host's limit":      {integrations: 600, calls: 1, want: 600},
 		"first calls leave a fifth":              {integrations: 5000, calls: 1, want: 3200},
-		"a mail account":                         {call: delivery.Call{Account: "office"}, integrations: 600, calls: 1, want: 21},
-		"a mail account with more connections":   {cfg: delivery.GateConfig{MailConnections: 10}, call: delivery.Call{Account: "office"}, integrations: 600, calls: 1, want: 70},
+		"a mail account":                         {call: delivery.Call{Account: "office"}, integrations: 600, calls: 1, want: 9},
+		"a mail account with more connections":   {cfg: delivery.GateConfig{MailConnections: 10}, call: delivery.Call{Account: "office"}, integrations: 600, calls: 1, want: 30},
 	} {
 		g := delivery.NewGate(tt.cfg)
 		tt.call.Host = "crowded"

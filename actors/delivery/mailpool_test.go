@@ -219,8 +219,8 @@ func TestMailAccountLeavesCallSlotsToOthers(t *testing.T) {
 			g.Wait(id, func() { woken++ })
 		}
 	}
-	if g.Release("0"); g.InUse() != 20 || woken != 1 {
-		t.Errorf("%d slots are in use and %d are offered, want 20 and 1", g.InUse(), woken)
+	if g.Release("0"); g.InUse() != 8 || woken != 1 {
+		t.Errorf("%d slots are in use and %d are offered, want 8 and 1", g.InUse(), woken)
 	}
 	if !g.TryAcquire(delivery.Call{ID: "200", Host: "smtp", Account: "studio"}) {
 		t.Error("another account on the same server got no slot")
