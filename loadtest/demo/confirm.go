@@ -38,6 +38,7 @@ func (s *stage) confirmations() {
 		s.checkRow(who, "to be "+state, func(r row) bool { return r.State == state })
 		s.story.step("%s", story)
 	}
+	s.awaitAsked(florist)
 	reply(florist, mailTo(florist.address()), 1, "confirm", "confirmed", `Flora opens her link and presses "Got it"`)
 	reply(baker, isSMS, 1, "confirm", "confirmed", "Basile's mail bounces, so he gets an SMS and confirms there")
 	reply(band, mailTo(band.address()), 1, "decline", "declined", "Billie cannot make it")
@@ -49,6 +50,14 @@ func (s *stage) confirmations() {
 	s.story.step("The planner sees it live: 3 of 4 have confirmed, and the band must be replaced")
 	s.awaitLastNotice(year + "-09-09")
 	s.replyInWords(baker)
+}
+
+// awaitAsked waits until the wedding knows that a supplier has the question. The demo could answer sooner than that, unlike a
+// person, and the question would then not be recorded.
+func (s *stage) awaitAsked(p supplier) {
+	s.Until(p.name+" has been asked", 10*time.Millisecond, func() bool {
+		return slices.ContainsFunc(s.rows("/api/weddings/"+coupleID), func(r row) bool { return r.ID == p.id && !r.AskedAt.IsZero() })
+	})
 }
 
 // awaitLastNotice waits until the planner's notices about a date have been routed. The studio never answers, so she is asked to
@@ -169,6 +178,7 @@ func (s *stage) visit(method, path string, form url.Values) string {
 // row is a supplier's row in the planner's table.
 type row struct {
 	ID, State      string
+	AskedAt        time.Time
 	NeedsAttention bool
 	Remarks        []struct{ Text string }
 }
