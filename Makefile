@@ -30,13 +30,13 @@ OR_CONTINUE = $(if $(OPTIONAL),|| echo 'make: continuing without that part' >&2)
 
 # Each tool's file name ends with its version, so changing the version installs it again.
 GOFUMPT    := $(TOOLS)/gofumpt@v0.12.0
-GOLANGCI   := $(TOOLS)/golangci-lint@v2.15.0
-GORELEASER := $(TOOLS)/goreleaser@v2.17.0
-GOVULN     := $(TOOLS)/govulncheck@v1.9.0
-HELM       := $(TOOLS)/helm@v4.3.2
+GOLANGCI   := $(TOOLS)/golangci-lint@v2.16.0
+GORELEASER := $(TOOLS)/goreleaser@v2.20.7
+GOVULN     := $(TOOLS)/govulncheck@v1.11.0
+HELM       := $(TOOLS)/helm@v4.3.3
 OAPI       := $(TOOLS)/oapi-codegen@v2.9.0
 OPENAPI_TS := $(TOOLS)/openapi-typescript@7.13.0
-REGCTL     := $(TOOLS)/regctl@v0.12.0
+REGCTL     := $(TOOLS)/regctl@v0.12.1
 TEMPL      := $(TOOLS)/templ@$(lastword $(shell grep 'github.com/a-h/templ ' go.mod))
 TYPESCRIPT := $(TOOLS)/typescript@5.9.3
 TSC        := $(TYPESCRIPT)/node_modules/.bin/tsc

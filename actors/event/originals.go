@@ -3,10 +3,9 @@ package event
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"maps"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"

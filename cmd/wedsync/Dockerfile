@@ -1,6 +1,6 @@
 # The wedsync node image. Build it from the repository root:
 #   docker build -f cmd/wedsync/Dockerfile -t wedsync .
-FROM golang:1.26-bookworm AS build
+FROM golang:1.27-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -2,10 +2,9 @@ package ingest
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/internal/bound"

@@ -2,9 +2,8 @@ package ingest
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"

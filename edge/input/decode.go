@@ -2,14 +2,12 @@ package input
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
 	"time"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // Repeated is the reason for refusing a field or a parameter that has two values.
@@ -17,7 +15,7 @@ const Repeated = "is given twice; remove one of the values"
 
 var (
 	// standard accepts what encoding/json accepts. Its way of reporting errors would cost a second pass over the input.
-	standard = jsonv2.JoinOptions(jsonv1.DefaultOptionsV1(), jsonv1.ReportErrorsWithLegacySemantics(false))
+	standard = jsonv2.JoinOptions(json.DefaultOptionsV1(), json.ReportErrorsWithLegacySemantics(false))
 
 	knownFields  = jsonv2.JoinOptions(standard, jsonv2.RejectUnknownMembers(true))
 	uniqueFields = jsonv2.JoinOptions(standard, jsonv2.WithUnmarshalers(jsonv2.UnmarshalFromFunc(refuseRepeatedFields)))

@@ -5,16 +5,14 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
@@ -196,7 +194,7 @@ func JSONReason(err error) string {
 
 // unescaped matches encoding/json, except that it omits optional escapes, even inside json.RawMessage values.
 var unescaped = jsonv2.JoinOptions(
-	jsonv1.DefaultOptionsV1(), jsontext.EscapeForHTML(false), jsontext.EscapeForJS(false), jsontext.PreserveRawStrings(false),
+	json.DefaultOptionsV1(), jsontext.EscapeForHTML(false), jsontext.EscapeForJS(false), jsontext.PreserveRawStrings(false),
 )
 
 // WriteJSON encodes v without escaping '&', '<', '>' or non-ASCII letters, like JSON libraries in other
