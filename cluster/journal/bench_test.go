@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"golang.org/x/sys/unix"
 )
 
@@ -48,7 +48,7 @@ func BenchmarkAppend(b *testing.B) {
 					wg.Go(func() {
 						for n.Add(1) <= int64(b.N) {
 							e := *ev
-							e.ID = uuid.Must(uuid.NewV7()).String()
+							e.ID = uuid.NewV7().String()
 							e.Channel = fmt.Sprintf("supplier:dashboard:%d", rand.IntN(channels))
 							if _, err := j.Append(b.Context(), &e); err != nil {
 								b.Error(err)

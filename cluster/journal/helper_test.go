@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 	"go.uber.org/goleak"
@@ -136,7 +136,7 @@ func eachMode(t *testing.T, test func(t *testing.T, j *journal.Journal), change 
 func newEvent(channel string) *event.Event {
 	now := time.Now()
 	return &event.Event{
-		V: event.Version, ID: uuid.Must(uuid.NewV7()).String(), Channel: channel, Type: "timeline.updated",
+		V: event.Version, ID: uuid.NewV7().String(), Channel: channel, Type: "timeline.updated",
 		Payload:    []byte(`{"coupleId":"c1","ceremony":"16:00","note":"` + strings.Repeat("x", 200) + `"}`),
 		OccurredAt: now, AcceptedAt: now, Source: "client:test", CorrelationID: "corr",
 	}

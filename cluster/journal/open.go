@@ -2,8 +2,7 @@ package journal
 
 import (
 	"context"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/journal/bus"
@@ -156,7 +155,7 @@ func (j *Journal) connect(ctx context.Context) (err error) {
 func (j *Journal) chooseBackend() {
 	s := backend.Settings{
 		Config: natsconn.Config{
-			Life: j.life, ID: uuid.NewString(), Path: j.path, Plan: j.plan, Jet: j.jet, Patience: j.cfg.Patience, AckTimeout: j.cfg.ackTimeout,
+			Life: j.life, ID: uuid.New().String(), Path: j.path, Plan: j.plan, Jet: j.jet, Patience: j.cfg.Patience, AckTimeout: j.cfg.ackTimeout,
 			Metrics: j.cfg.Metrics, Lost: j.Health.Lost, Acknowledged: j.follower.Acknowledged,
 		},
 		Node: j.cfg.Node, Dir: j.dir, Budget: j.cfg.budget(), Catalog: j.catalog, Watchdog: j.Health, Checker: j.Integrity,

@@ -2,6 +2,7 @@ package journal_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,8 +13,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
@@ -86,7 +86,7 @@ func tree(t *testing.T, dir string) string {
 			return err
 		}
 		data, err := os.ReadFile(path)
-		fmt.Fprintf(&b, "%s %d %x\n", path, len(data), uuid.NewSHA1(uuid.Nil, data))
+		fmt.Fprintf(&b, "%s %d %x\n", path, len(data), sha256.Sum256(data))
 		return err
 	})
 	if err != nil {

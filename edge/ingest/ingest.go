@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -235,7 +235,7 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 		}
 	}
 	if ev.ID == "" {
-		ev.ID = uuid.Must(uuid.NewV7()).String() // crypto/rand never returns an error
+		ev.ID = uuid.NewV7().String()
 	}
 	ev.CorrelationID = cmp.Or(ev.CorrelationID, ev.ID)
 	return accepted{ev, d.Author, s.statesWedding}, nil

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"go.opentelemetry.io/otel/codes"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
@@ -48,7 +48,7 @@ func TestOmittedFieldsGetDefaults(t *testing.T) {
 	}
 	ev := log.all()[0]
 	id, err := uuid.Parse(ev.ID)
-	if err != nil || id.Version() != 7 {
+	if err != nil || id[6]>>4 != 7 {
 		t.Errorf("id %q is no UUIDv7", ev.ID)
 	}
 	want := event.Event{

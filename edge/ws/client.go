@@ -8,9 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"uuid"
 
 	"github.com/centrifugal/protocol"
-	"github.com/google/uuid"
 	"github.com/lxzan/gws"
 	"github.com/rs/zerolog"
 
@@ -45,7 +45,7 @@ type client struct {
 func newClient(s *Server, to transport, w wire, from netip.Addr) *client {
 	c := &client{
 		server: s,
-		id:     uuid.NewString(),
+		id:     uuid.New().String(),
 		wire:   w,
 		from:   from,
 		out:    newSendBuffer(to, s.cfg, s.metrics, s.writers),

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"net/http"
 	"time"
+	"uuid"
 
 	"github.com/centrifugal/protocol"
-	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/edge/access"
@@ -56,7 +56,7 @@ func (s *Server) serveTwoWay(w http.ResponseWriter, r *http.Request, sse bool) {
 		return
 	}
 	t := newStream(w, speaks, sse)
-	t.session, t.messages = uuid.NewString(), make(chan []byte, queuedMessages)
+	t.session, t.messages = uuid.New().String(), make(chan []byte, queuedMessages)
 	t.order = &commandOrder{limit: queuedMessages * s.cfg.MaxMessageBytes}
 	c := s.register(t, speaks, from)
 	c.handshake, c.local = s.handshake(r), isLocal(from, r)

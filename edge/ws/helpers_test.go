@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
 	"github.com/golang-jwt/jwt/v5"
-	"github.com/google/uuid"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
@@ -51,7 +51,7 @@ func openJournal(tb testing.TB, change ...func(*journal.Config)) *journal.Journa
 func newEvent(channel, kind, payload string) *event.Event {
 	now := time.Now()
 	return &event.Event{
-		V: event.Version, ID: uuid.Must(uuid.NewV7()).String(), Channel: channel, Type: kind,
+		V: event.Version, ID: uuid.NewV7().String(), Channel: channel, Type: kind,
 		Payload: json.RawMessage(payload), OccurredAt: now, AcceptedAt: now, Source: "api",
 	}
 }

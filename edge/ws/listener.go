@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"uuid"
 
 	"github.com/centrifugal/protocol"
-	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
@@ -79,7 +79,7 @@ func (s *Server) admitListener(w http.ResponseWriter, r *http.Request, from neti
 	if p != nil {
 		return listener{}, p
 	}
-	l := listener{id: uuid.NewString()}
+	l := listener{id: uuid.New().String()}
 	l.who, p = s.identifyListener(r, l.id, req)
 	access.StrangerOf(r).Known()
 	if p == nil {

@@ -20,8 +20,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
@@ -57,7 +56,7 @@ func (v *Email) Webhooks() []Webhook {
 // Send posts a provider's webhook. For the types "sendgrid", "mailgun", "postmark" and "ses", w.Data is the provider's
 // event; see [MailReport]. For the type "sns", it is the whole message, and for "mail", w.Data["raw"] is a mail.
 func (v *Email) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
-	w.ID = cmp.Or(w.ID, uuid.NewString())
+	w.ID = cmp.Or(w.ID, uuid.New().String())
 	body, err := v.hookBody(w)
 	if err != nil {
 		return nil, fmt.Errorf("email: encode the webhook: %w", err)
@@ -174,9 +173,9 @@ func postmarkReport(r Receipt, recipient, record, kind string) map[string]any {
 		}
 	}
 	if kind == "" {
-		return map[string]any{"RecordType": record, "MessageID": uuid.NewString(), "Recipient": recipient, "Metadata": metadata}
+		return map[string]any{"RecordType": record, "MessageID": uuid.New().String(), "Recipient": recipient, "Metadata": metadata}
 	}
-	return map[string]any{"RecordType": record, "Type": kind, "MessageID": uuid.NewString(), "Email": recipient, "Details": unknownUser, "Metadata": metadata}
+	return map[string]any{"RecordType": record, "Type": kind, "MessageID": uuid.New().String(), "Email": recipient, "Details": unknownUser, "Metadata": metadata}
 }
 
 func sesReport(r Receipt, recipient string, outcome MailOutcome) map[string]any {
@@ -184,7 +183,7 @@ func sesReport(r Receipt, recipient string, outcome MailOutcome) map[string]any 
 	for name := range r.Header {
 		headers = append(headers, map[string]string{"name": name, "value": r.Header.Get(name)})
 	}
-	data := map[string]any{"mail": map[string]any{"messageId": uuid.NewString(), "headers": headers}}
+	data := map[string]any{"mail": map[string]any{"messageId": uuid.New().String(), "headers": headers}}
 	who := []map[string]string{{"emailAddress": recipient, "diagnosticCode": "smtp; " + unknownUser}}
 	switch outcome {
 	case MailBounced:
@@ -217,7 +216,7 @@ func CalendarReply(i Invitation, attendee, status string, at time.Time) Webhook 
 	_, domain, _ := strings.Cut(attendee, "@")
 	return Webhook{Type: "mail", Data: map[string]any{"raw": strings.Join([]string{
 		"Authentication-Results: " + emailServer + "; dmarc=pass (p=none) header.from=" + domain,
-		"From: " + (&mail.Address{Address: attendee}).String(), "To: " + emailFrom, "Message-ID: <" + uuid.NewString() + "@" + domain + ">",
+		"From: " + (&mail.Address{Address: attendee}).String(), "To: " + emailFrom, "Message-ID: <" + uuid.New().String() + "@" + domain + ">",
 		"MIME-Version: 1.0", "Content-Type: text/calendar; method=REPLY; charset=UTF-8", "",
 		"BEGIN:VCALENDAR", "VERSION:2.0", "METHOD:REPLY", "BEGIN:VEVENT", "UID:" + i.UID, "SEQUENCE:" + strconv.Itoa(i.Sequence),
 		"DTSTAMP:" + at.UTC().Format("20060102T150405Z"), "ATTENDEE;PARTSTAT=" + status + ":mailto:" + attendee, "END:VEVENT", "END:VCALENDAR", "",

@@ -7,8 +7,7 @@ import (
 	"net/textproto"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 )
 
 // MailReply returns the webhook with a reply to a received mail, whose plain text it quotes below its own. No server
@@ -31,7 +30,7 @@ func MailReply(r Receipt, from, text string, at time.Time) Webhook {
 	id := r.Header.Get("Message-Id")
 	return Webhook{Type: "mail", Data: map[string]any{"raw": strings.Join([]string{
 		"From: " + from, "To: " + r.Header.Get("From"), "Subject: Re: " + r.Header.Get("Subject"), "Date: " + at.Format(time.RFC1123Z),
-		"Message-ID: <" + uuid.NewString() + "@" + emailServer + ">", "In-Reply-To: " + id, "References: " + r.Header.Get("References") + " " + id,
+		"Message-ID: <" + uuid.New().String() + "@" + emailServer + ">", "In-Reply-To: " + id, "References: " + r.Header.Get("References") + " " + id,
 		"MIME-Version: 1.0", "Content-Type: text/plain; charset=UTF-8", "",
 		text, "", quotation.String(),
 	}, "\r\n")}}

@@ -11,8 +11,8 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -122,7 +122,7 @@ func signedFailure(status int, code string) reply {
 
 // Send posts a signed webhook {type, timestamp, data}.
 func (v *signedService) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
-	w.ID = cmp.Or(w.ID, "msg_"+uuid.NewString())
+	w.ID = cmp.Or(w.ID, "msg_"+uuid.New().String())
 	body, err := json.Marshal(map[string]any{
 		"type": w.Type, "timestamp": v.cfg.Now().UTC().Format(time.RFC3339), "data": w.Data,
 	})

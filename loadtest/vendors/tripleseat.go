@@ -14,8 +14,7 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -74,7 +73,7 @@ func (v *Tripleseat) AuthorizedIntegration(id string) (event.Integration, event.
 	in, secrets := v.Integration(id)
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.validGrant = uuid.NewString()
+	v.validGrant = uuid.New().String()
 	secrets["refresh_token"] = []event.Secret{event.SecretOf(tripleseatRedirect + "?code=" + v.validGrant + "&state=x")}
 	return in, secrets
 }
@@ -129,7 +128,7 @@ func (v *Tripleseat) grant(req *http.Request, body []byte) reply {
 		if given == "" || given != v.validGrant {
 			return tripleseatRefusal(http.StatusBadRequest, "invalid_grant", "The provided authorization grant is invalid, expired or revoked")
 		}
-		v.validGrant = uuid.NewString()
+		v.validGrant = uuid.New().String()
 		granted["refresh_token"] = v.validGrant
 	default:
 		return tripleseatRefusal(http.StatusBadRequest, "unsupported_grant_type", "The authorization grant type is not supported")
@@ -208,8 +207,8 @@ func (v *Tripleseat) Send(ctx context.Context, to string, w Webhook) ([]Sent, er
 	if _, taken := w.Data["event_date"]; !taken {
 		v.enact(w.Type, of)
 	}
-	id := cmp.Or(w.ID, "ts_"+uuid.NewString()) // only returned to the caller; Tripleseat's webhooks have no ID
-	var header http.Header                     // a retry repeats the same headers
+	id := cmp.Or(w.ID, "ts_"+uuid.New().String()) // only returned to the caller; Tripleseat's webhooks have no ID
+	var header http.Header                        // a retry repeats the same headers
 	return v.sendSigned(ctx, to, id, body, func(at time.Time, wrong string) http.Header {
 		if header == nil {
 			stamp := strconv.FormatInt(at.Unix(), 10)

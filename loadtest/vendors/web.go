@@ -17,8 +17,7 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -313,7 +312,7 @@ func hexMAC(key, text string) string {
 }
 
 // randomHex returns 32 random hexadecimal digits.
-func randomHex() string { return strings.ReplaceAll(uuid.NewString(), "-", "") }
+func randomHex() string { return strings.ReplaceAll(uuid.New().String(), "-", "") }
 
 // integrationOf builds an integration for this simulator.
 func (s *web) integrationOf(id, name string, category event.Category, settings map[string]any) event.Integration {

@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
 	"github.com/golang-jwt/jwt/v5"
-	"github.com/google/uuid"
 	"go.uber.org/goleak"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -143,7 +143,7 @@ func (n *node) publish(from, to int) (last uint64) {
 	for i := from; i <= to; i++ {
 		now := time.Now()
 		a, err := n.journal.Append(context.Background(), &event.Event{
-			V: event.Version, ID: uuid.Must(uuid.NewV7()).String(), Channel: channel, Type: "x",
+			V: event.Version, ID: uuid.NewV7().String(), Channel: channel, Type: "x",
 			Payload: json.RawMessage(fmt.Sprintf(`{"n":%d}`, i)), OccurredAt: now, AcceptedAt: now, Source: "api",
 		})
 		if err != nil {

@@ -4,8 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"sync"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
@@ -64,10 +63,7 @@ func readHealth(data []byte) *event.Health {
 }
 
 func (s *Store) publishHealth(ctx context.Context, h event.Health) error {
-	id, err := uuid.NewV7()
-	if err == nil {
-		_, err = s.Publish(ctx, id.String(), event.HealthChannel+h.Integration, event.HealthChanged, h, h.Since)
-	}
+	_, err := s.Publish(ctx, uuid.NewV7().String(), event.HealthChannel+h.Integration, event.HealthChanged, h, h.Since)
 	return err
 }
 

@@ -7,8 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
@@ -122,11 +121,7 @@ func (s *Service) NotifyErased(ctx context.Context, wedding string) error {
 	if wedding == "" || len(s.Registry.Resolve(&event.Event{Channel: event.ErasedChannel, Type: event.WeddingErased})) == 0 {
 		return nil
 	}
-	id, err := uuid.NewV7()
-	if err != nil {
-		return err
-	}
-	_, err = s.Publish(ctx, id.String(), event.ErasedChannel, event.WeddingErased, map[string]string{"id": wedding}, s.Now())
+	_, err := s.Publish(ctx, uuid.NewV7().String(), event.ErasedChannel, event.WeddingErased, map[string]string{"id": wedding}, s.Now())
 	if errors.Is(err, journal.ErrFull) { // a full log must not stop the rest of the erasure
 		s.Log.Error().Err(err).Msg("a wedding was erased, but the log has no room for the notification; repeat the erasure later to send it")
 		return nil

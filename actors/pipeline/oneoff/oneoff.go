@@ -10,8 +10,7 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -77,7 +76,7 @@ func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 // TellTo is like Tell, for a recipient other than those in the integration's settings.
 func (s *Sender) TellTo(ctx context.Context, entry *registry.Entry, ev event.Event, recipient string) (event.Attempt, error) {
 	in, now := &entry.Integration, s.Now().UTC()
-	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
+	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.New().String(), now, now
 	ev.Test = !slices.Contains([]string{event.TypeAddressCode, event.TypeTeamInvitation, event.TypeWeddingLinks}, ev.Type)
 	if ev.Test {
 		ctx = delivery.WithNewLogin(ctx)

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -113,7 +113,7 @@ func (cp *Copier) Refill(ctx context.Context, m Manifest, from Source) error {
 		}
 		var leap uint64
 		if s.Name == layout.Events && (from.UsedSince || m.Online) {
-			c.Metadata, leap = map[string]string{assets.EpochKey: uuid.NewString()}, epochGap
+			c.Metadata, leap = map[string]string{assets.EpochKey: uuid.New().String()}, epochGap
 		}
 		shards := 0
 		if m.Shards != cp.Catalog.Marker.Shards && (s.Name == layout.Events || s.Name == layout.Work) {

@@ -8,8 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
@@ -51,7 +50,7 @@ func (svc *Service) backfill(ctx context.Context, in *backfillInput) (_ *backfil
 	if _, err := visible.Changeable(ctx, svc.cfg.Registry, in.ID); err != nil {
 		return nil, err
 	}
-	out.Run = cmp.Or(out.Run, "run_"+strings.ReplaceAll(uuid.NewString(), "-", ""))
+	out.Run = cmp.Or(out.Run, "run_"+strings.ReplaceAll(uuid.New().String(), "-", ""))
 	if event.CheckID(out.Run) != nil {
 		return nil, problem.New(problem.FieldInvalid, "run: %v", event.CheckID(out.Run))
 	}

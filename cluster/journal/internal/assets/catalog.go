@@ -11,8 +11,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
@@ -143,7 +143,7 @@ func (ca *Catalog) ensureStream(ctx context.Context, c jetstream.StreamConfig) e
 		if err := ca.dropStaleOffsets(ctx); err != nil {
 			return err
 		}
-		c.Metadata = map[string]string{EpochKey: uuid.NewString()}
+		c.Metadata = map[string]string{EpochKey: uuid.New().String()}
 	}
 	s, err := ca.Conns.JS.Stream(ctx, c.Name)
 	switch {

@@ -8,8 +8,7 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
@@ -57,7 +56,7 @@ func (c integrationsSyncCmd) Run(ctx context.Context, w cli.World, p cli.Printer
 	if err != nil {
 		return err
 	}
-	c.SyncID = cmp.Or(c.SyncID, "sync_"+uuid.NewString())
+	c.SyncID = cmp.Or(c.SyncID, "sync_"+uuid.New().String())
 	all, err := cli.Body[[]api.Profile](profiles)
 	if err != nil {
 		return err
