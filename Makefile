@@ -38,7 +38,7 @@ OAPI       := $(TOOLS)/oapi-codegen@v2.9.0
 OPENAPI_TS := $(TOOLS)/openapi-typescript@7.13.0
 REGCTL     := $(TOOLS)/regctl@v0.12.1
 TEMPL      := $(TOOLS)/templ@$(lastword $(shell grep 'github.com/a-h/templ ' go.mod))
-TYPESCRIPT := $(TOOLS)/typescript@5.9.3
+TYPESCRIPT := $(TOOLS)/typescript@7.1.2
 TSC        := $(TYPESCRIPT)/node_modules/.bin/tsc
 
 # PKG and RUN select packages and tests. TESTFLAGS passes other flags to "go test".
@@ -290,7 +290,8 @@ $(TOOLS)/regctl@%:
 	$(INSTALL) go_tool $@ github.com/regclient/regclient/cmd/regctl@$*
 $(TOOLS)/templ@%:
 	$(INSTALL) go_tool $@ github.com/a-h/templ/cmd/templ@$*
+# openapi-typescript calls the compiler API of TypeScript 5, so it has its own copy.
 $(TOOLS)/openapi-typescript@%:
-	$(INSTALL) npm_tool $@ openapi-typescript@$* $(notdir $(TYPESCRIPT))
+	$(INSTALL) npm_tool $@ openapi-typescript@$* typescript@5.9.3
 $(TOOLS)/typescript@%:
 	$(INSTALL) npm_tool $@ typescript@$* @types/node@20.19.0

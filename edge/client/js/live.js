@@ -7,17 +7,17 @@
 /** @typedef {{ code: number, reason: string }} Ending */
 /** @typedef {(value: any, payload: any) => any} Reducer */
 
-/** @type {import('./live.js').liveWedding} */
+/** @type {typeof import('./live.js').liveWedding} */
 export function liveWedding(client, id) {
   return sharedStore(client, `wedsync:wedding:${checkID(id)}`, replace)
 }
 
-/** @type {import('./live.js').liveRecipients} */
+/** @type {typeof import('./live.js').liveRecipients} */
 export function liveRecipients(client, id) {
   return sharedStore(client, `wedsync:recipients:${checkID(id)}`, replace)
 }
 
-/** @type {import('./live.js').liveWeddings} */
+/** @type {typeof import('./live.js').liveWeddings} */
 export function liveWeddings(client, { from, to, upcoming } = {}) {
   if (upcoming && (from || to)) throw new TypeError('upcoming cannot be combined with from or to')
   if (upcoming) return sharedStore(client, 'wedsync:weddings:upcoming', updateList)
