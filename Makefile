@@ -294,4 +294,4 @@ $(TOOLS)/templ@%:
 $(TOOLS)/openapi-typescript@%:
 	$(INSTALL) npm_tool $@ openapi-typescript@$* typescript@5.9.3
 $(TOOLS)/typescript@%:
-	$(INSTALL) npm_tool $@ typescript@$* @types/node@20.19.0
+	$(INSTALL) npm_tool $@ typescript@$* @types/node@26.6.13

@@ -17,6 +17,6 @@ jobs:
       - uses: actions/setup-go@v5
         with: {go-version-file: go.mod}
       - uses: actions/setup-node@v4
-        with: {node-version: 22}
+        with: {node-version: 26}
       # Root is needed to install packages and to partition the network.
       - run: sudo --preserve-env=PATH,HOME,CI make ${{ matrix.target }}

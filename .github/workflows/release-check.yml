@@ -14,7 +14,7 @@ jobs:
       - uses: actions/setup-go@v5
         with: {go-version-file: go.mod}
       - uses: actions/setup-node@v4
-        with: {node-version: 22}
+        with: {node-version: 26}
       - uses: mamba-org/setup-micromamba@v2 # installs the Kubernetes API server
       # Root is needed to install packages and to start a container.
       - run: sudo --preserve-env=PATH,HOME,CI make release-check

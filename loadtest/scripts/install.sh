@@ -10,7 +10,7 @@ fail() {
 }
 
 has() { command -v "$1" >/dev/null; }
-has_node() { has npm && has node && node -e 'process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)'; }
+has_node() { has npm && has node && node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'; }
 quietly() { "$@" >/dev/null; }
 may_install() { [ "$(id -u)" = 0 ] && has apt-get; }
 
@@ -28,7 +28,7 @@ go_modules() {
 
 # npm_modules FOLDER installs the packages in the folder's lock file.
 npm_modules() {
-	has_node || fail "the npm packages in $1 need Node.js 20 or newer, with npm 10 or newer"
+	has_node || fail "the npm packages in $1 need Node.js 26 or newer"
 	with_progress "installing the npm packages in $1" npm --prefix "$1" ci --no-audit --no-fund --loglevel=error ||
 		fail 'could not install the npm packages; is the npm registry reachable (npm ping)?'
 	touch "$1/node_modules/.installed"

@@ -57,17 +57,17 @@ func (p Part) find() (found bool, remedy string) {
 	case ClickHouse:
 		library, _ := ClickHouseLibrary.find()
 		found = library || onPath("clickhouse") || os.Getenv("WEDSYNC_CHDB") != ""
-		return found, `put clickhouse 26 or newer (from clickhouse.com) on the PATH, or, on x86-64 Linux, install npm and run "make test"`
+		return found, `put clickhouse 26 or newer (from clickhouse.com) on the PATH, or, on x86-64 Linux, install Node.js 26 or newer and run "make test"`
 	case ClickHouseLibrary:
 		found = inRepository("loadtest/js/node_modules/@chdb/lib-linux-x64-gnu/libchdb.so")
-		return found, `on x86-64 Linux, install npm and run "make test"`
+		return found, `on x86-64 Linux, install Node.js 26 or newer and run "make test"`
 	case Dovecot:
 		return inRepository(".tools/dovecot"), `run "make test" on a system whose apt has Dovecot 2.3, such as a Debian 12 container`
 	case Linux:
 		return runtime.GOOS == "linux", "run the tests in a Linux container or virtual machine"
 	case NodeJS:
 		found = onPath("node") && inRepository("loadtest/js/node_modules/centrifuge")
-		return found, `install Node.js 20 or newer with npm 10 or newer, and run "make test"`
+		return found, `install Node.js 26 or newer, and run "make test"`
 	case PostgreSQL:
 		unpacked := inRepository(".tools/postgres") || exists(os.Getenv("WEDSYNC_TEST_POSTGRES"))
 		installed := onPath("initdb") && onPath("pgbouncer")
