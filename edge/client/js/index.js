@@ -534,7 +534,8 @@ async function* allPages(first, page) {
   }
 }
 
-const base64url = (bytes) => btoa(Array.from(bytes, (b) => String.fromCharCode(b)).join('')).replace(/[+/=]/g, (c) => ({ '+': '-', '/': '_' })[c] ?? '')
+/** @param {Uint8Array} bytes */
+const base64url = (bytes) => bytes.toBase64({ alphabet: 'base64url', omitPadding: true })
 
 /** Returns as many leading events as fit in one request, and always at least one. */
 function firstOf(events) {
@@ -557,7 +558,7 @@ function newID() {
   for (let i = 0, ms = Date.now(); i < 6; i++) b[i] = Math.floor(ms / 2 ** (40 - 8 * i)) % 256
   b[6] = (b[6] & 0x0f) | 0x70
   b[8] = (b[8] & 0x3f) | 0x80
-  const hex = Array.from(b, (x) => x.toString(16).padStart(2, '0')).join('')
+  const hex = b.toHex()
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-')
 }
 
