@@ -5,7 +5,7 @@
 //   {"op":"pause"}    stops reading from the socket
 //   {"op":"resume"}   resumes reading
 import { createInterface } from 'node:readline';
-import WebSocket from 'ws';
+import WebSocket from 'ws'; // the built-in WebSocket cannot drop, pause or resume its connection
 import { Centrifuge } from 'centrifuge';
 import { operations } from './operations.mjs';
 

@@ -3,7 +3,6 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import WebSocket from 'ws';
 import { Centrifuge } from 'centrifuge';
 import { Wedsync } from '../../edge/client/js/index.js';
 
@@ -14,7 +13,7 @@ const [, example] = doc.match(/## Load state without a gap.*?```js\n(.*?)```/s);
 
 const scope = {
   wedsync: new Wedsync({ url: process.env.API_URL, key: process.env.API_KEY }),
-  client: new Centrifuge(process.env.WS_URL, { websocket: WebSocket, token: process.env.TOKEN, timeout: 60_000 }),
+  client: new Centrifuge(process.env.WS_URL, { token: process.env.TOKEN, timeout: 60_000 }),
   readFromDatabase: () => { say('reading'); return once(lines, 'line'); },
   show: () => say('shown'),
   apply: (data) => say('publication', { data }),

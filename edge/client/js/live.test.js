@@ -16,7 +16,7 @@ const year = new Date().getFullYear() + 1
 const connect = (t, weddingViewer) => connectWith(t, () => clientToken(tokenKey, { sub: 'u1', channels: ['wedsync:**'], weddingViewer }))
 
 function connectWith(t, getToken) {
-  const client = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { websocket: require('ws'), getToken, timeout: 60_000 })
+  const client = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { getToken, timeout: 60_000 })
   t.after(() => client.disconnect())
   client.connect()
   return client

@@ -88,7 +88,7 @@ test("the manual's planner screen shows one of two simultaneous changes", async 
   const { show } = await example(t, 'screen')
   await wedsync.patchWedding('j20', { couple: 'Zoë & Tom', start: `${year}-09-04T15:00:00+02:00` })
 
-  const centrifuge = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { websocket: require('ws'), getToken: () => server.token('p1') })
+  const centrifuge = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { getToken: () => server.token('p1') })
   t.after(() => centrifuge.disconnect())
   const screen = new EventEmitter()
   const rows = on(screen, 'row')
