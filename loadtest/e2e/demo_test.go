@@ -94,7 +94,7 @@ func runReadmeClient(t *testing.T, addr string) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	client := exec.CommandContext(ctx, "node", "client.mjs")
+	client := exec.CommandContext(ctx, "node", "--no-webstorage", "client.mjs")
 	client.Dir, client.Env = dir, append(os.Environ(), addr)
 	startUntil(t, client, example[2])
 }
