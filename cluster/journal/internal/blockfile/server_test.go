@@ -17,22 +17,22 @@ import (
 // reviewed lists the declarations of nats-server on which the log's durability depends, with a hash of the code that was
 // last compared with ours.
 var reviewed = []struct{ file, name, hash, reliedOn string }{
-	{"filestore.go", "msgDir", "ab73b20bb340185e", "blockfile: the names of files, and the sizes and flags of records"},
+	{"filestore.go", "msgDir", "e052de6f8430c618", "blockfile: the names of files, and the sizes and flags of records"},
 	{"filestore.go", "ebit", "783879fdf6359ff1", "blockfile: the flags of records"},
 	{"filestore.go", "msgBlock.writeMsgRecordLocked", "b65588fabcf66f73", "blockfile: the layout of a record; disksync: it is written before the acknowledgement"},
 	{"filestore.go", "fileStore.hashKeyForBlock", "50d02d08c89f83fe", "blockfile: the key of the checksums"},
-	{"filestore.go", "fileStore.newMsgBlockForWrite", "169c347e202fd6f9", "disksync: only the highest block grows"},
+	{"filestore.go", "fileStore.newMsgBlockForWrite", "fff1217a2f67b45e", "disksync: only the highest block grows"},
 	{"filestore.go", "msgBlock.compactWithFloor", "bf866fcc899ee21d", "disksync and revisions: a block is replaced by a rename"},
-	{"filestore.go", "fileStore.removeMsgBlock", "e3dedd7cf72d035a", "revisions and lastseq: an emptied block is deleted, and its tombstones are kept"},
-	{"filestore.go", "msgBlock.rebuildStateFromBufLocked", "90b1d77a0b0e6622", "lastseq: what is truncated, and which tombstones count"},
-	{"filestore.go", "fileStore.recoverMsgs", "9e5581acf9e97528", "lastseq: how the last sequence is recovered"},
-	{"filestore.go", "fileStore.syncBlocks", "dcf4826e9c6f81ae", "disksync and revisions: the periodic sync never compacts the highest block"},
-	{"filestore.go", "fileStore.removeMsgFromBlock", "e1e2a4724f707409", "revisions and lastseq: which removals write a tombstone, and only an erasure overwrites a record"},
+	{"filestore.go", "fileStore.removeMsgBlock", "e0e32746c3387d93", "revisions and lastseq: an emptied block is deleted, or compacted to its tombstones"},
+	{"filestore.go", "msgBlock.rebuildStateFromBufLocked", "bc4f016b2769b50c", "lastseq: what is truncated, and which tombstones count"},
+	{"filestore.go", "fileStore.recoverMsgs", "6783b2027166b19a", "lastseq: how the last sequence is recovered"},
+	{"filestore.go", "fileStore.syncBlocks", "b60379631fa82e7a", "disksync and revisions: the periodic sync never compacts the highest block"},
+	{"filestore.go", "fileStore.removeMsgFromBlock", "098730a742e3c6f3", "revisions and lastseq: which removals write a tombstone, and only an erasure overwrites a record"},
 	{"filestore.go", "msgBlock.eraseMsg", "bd9d686c835fcc8b", "damage: an erased record has a valid checksum, and its block is replaced by a rename"},
 	{"filestore.go", "msgBlock.indexCacheBuf", "b6a74c20fcfe0dac", "damage: a warning names a corrupt block before it is cut off"},
-	{"filestore.go", "fileStore.recoverFullState", "d31d077b92fee339", "damage: a further block makes the server rebuild its index"},
+	{"filestore.go", "fileStore.recoverFullState", "e76f04b3ad25595d", "damage: a further block makes the server rebuild its index"},
 	{"filestore.go", "fileStore.recoverPartialPurge", "f40eb7fc1588fc49", "damage: which blocks the server discards when it starts"},
-	{"filestore.go", "fileStore.writeStreamMeta", "f2d09537290e7d77", "blockfile: the checksum of a definition; damage: it is replaced after the definition"},
+	{"filestore.go", "fileStore.writeStreamMeta", "df0651518c63ac99", "blockfile: the checksum of a definition; damage: either is replaced by a rename"},
 	{"raft.go", "raft.encodeSnapshot", "f10ef9099d167972", "blockfile: the layout of a snapshot"},
 }
 

@@ -90,7 +90,7 @@ const (
 // removeMember asks the meta leader to remove a node, and repeats a request that was lost or met another change.
 //
 // The leader silently drops a removal that it has accepted just as another node joins. It then refuses all removals
-// for as long as it leads (nats-server 2.15.3), so the last attempt goes to a new leader.
+// for as long as it leads (nats-server 2.15), so the last attempt goes to a new leader.
 func (a *Admin) removeMember(ctx context.Context, nc *nats.Conn, name string) error {
 	request := server.JSApiMetaServerRemoveRequest{Server: name, Peer: peerID(name)}
 	wasMember := slices.ContainsFunc(a.allCores(), func(n nodehealth.CoreNode) bool { return peerID(n.Name) == request.Peer })

@@ -10,8 +10,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
 
-// CompleteDefinitions finishes the changes of streams' definitions that a crash has interrupted. The server replaces a
-// definition and then its checksum, and ignores a stream if the two disagree. Call it before the server starts.
+// CompleteDefinitions repairs the checksums of streams' definitions after an interrupted change, because the server ignores a
+// stream if the two disagree. The server stages a new definition, but a single node's does not sync it, and release 1.7's did
+// not stage it. Call CompleteDefinitions before the server starts.
 func CompleteDefinitions(d *datadir.Dir) error {
 	streams, _ := fs.Glob(os.DirFS(d.Path), datadir.LogDir+"/"+blockfile.StreamsDir+"/*") // the pattern is valid
 	for _, stream := range streams {

@@ -3,7 +3,7 @@ package natsserver
 import "github.com/rs/zerolog"
 
 // reviewedVersion is the release of nats-server whose private fields and file formats were last compared with our code.
-const reviewedVersion = "2.15.3"
+const reviewedVersion = "2.15.4"
 
 // WarnIfUnreviewed logs a warning unless version is the reviewed release of nats-server. A program that embeds wedsync
 // can be built with another release without running our tests.
