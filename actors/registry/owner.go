@@ -162,6 +162,15 @@ func (o *Owners) Of(channel string) (supplier, vars map[string]string) {
 	return supplier, vars
 }
 
+// MayNameNewWedding reports whether [Owners.Of] could find a channel's wedding among those that this node does not know yet.
+func (o *Owners) MayNameNewWedding(channel string) bool {
+	if len(event.CoupleSegments(channel)) < 2 {
+		return false
+	}
+	_, vars := o.Of(channel)
+	return vars == nil
+}
+
 // mapped is like Of, but knows no weddings.
 func (o *Owners) mapped(segments []string) (supplier, vars map[string]string) {
 	o.r.mu.RLock()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 )
 
 // An event that names only other owners is not for the integration.
@@ -96,6 +97,29 @@ func TestOnlyAnAdminSharesOneChannel(t *testing.T) {
 		m.ID, m.Shared, m.Targets = "news", true, targets
 		if err := m.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("the error is %v, want %q", err, want)
+		}
+	}
+}
+
+// oneWedding is an index that has only the wedding of the couple lena.
+type oneWedding struct{ registry.Weddings }
+
+func (oneWedding) Has(name event.WeddingName) bool { return name.ID == "lena" }
+
+func TestOnlyAnUnresolvedChannelMayNameANewWedding(t *testing.T) {
+	t.Parallel()
+	r, _, _ := inMemory(t)
+	r.UseWeddings(oneWedding{})
+	putMapping(t, r, "menus", "couple:menus:{coupleId}", nil, event.Target{Category: event.PhotographyCRM})
+	for channel, want := range map[string]bool{
+		"couple:plans:noor":   true,
+		"couple:plans:lena":   false,
+		"couple:menus:noor":   false,
+		"couple:updates:noor": false,
+		"supplier:jobs:noor":  false,
+	} {
+		if got := r.Owners.MayNameNewWedding(channel); got != want {
+			t.Errorf("MayNameNewWedding(%q) = %t, want %t", channel, got, want)
 		}
 	}
 }

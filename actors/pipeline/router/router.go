@@ -31,9 +31,11 @@ type Router struct {
 	changes changes
 }
 
-// NeedsIndex reports whether an event's deliveries depend on its wedding's agency or participants. If so, call AwaitIndex before Route.
+// NeedsIndex reports whether an event's deliveries depend on which weddings exist, or on its wedding's agency or participants. If so,
+// call AwaitIndex before Route.
 func (rt *Router) NeedsIndex(ev *event.Event) bool {
-	return rt.Registry.Agencies.DependsOnAssignment(ev) || rt.Registry.Owners.DependsOnParticipants(ev)
+	owners := rt.Registry.Owners
+	return owners.MayNameNewWedding(ev.Channel) || rt.Registry.Agencies.DependsOnAssignment(ev) || owners.DependsOnParticipants(ev)
 }
 
 // AwaitIndex waits until this node knows the current agency and participants of every wedding.
