@@ -57,19 +57,19 @@ func TestExpressionsAreBounded(t *testing.T) {
 		`all(payload.l, all(payload.l, date("2027-06-12") != nil))`:                                     tooMuch,
 		`all(payload.l, trim(payload.a, "bcdefghijklmnopqrstuvwxyz") != "")`:                            tooMuch,
 		`all(payload.l, indexOf(payload.a, payload.b) < 0 and replace(payload.a, payload.b, "") != "")`: tooMuch,
-		`toJSON(reduce(1..50000, [#acc], 1)) == ""`:                                                     tooLarge,
+		`toJSON(reduce(1..50000, [#acc], 1)) == ""`:                                                     "max depth",
 		// Elements.
-		`len(1..200000) > 1`:                                       tooLarge,
-		`len(map(1..60000, #)) > 1`:                                tooLarge,
-		`len(map(1..400, map(1..400, #))) > 1`:                     tooLarge,
-		`len(reduce(1..20, concat(#acc, #acc), [1, 2])) > 1`:       tooLarge,
-		`len(concat(payload.l, payload.l, 1..90000)) > 1`:          tooLarge,
+		`len(1..700000) > 1`:                                       tooLarge,
+		`len(1..400000) + len(1..400000) > 1`:                      tooLarge,
+		`len(map(1..400, 1..2000)) > 1`:                            tooLarge,
+		`len(reduce(1..20, concat(#acc, #acc), [1, 2])) > 1`:       tooMuch,
+		`len(concat(payload.l, payload.l, 1..310000)) > 1`:         tooLarge,
 		`len(flatten(reduce(1..60, [#acc, #acc], [1]))) > 1`:       tooMuch,
 		`string(reduce(1..60, [#acc, #acc], 1)) == ""`:             tooMuch,
 		`toJSON(reduce(1..60, {{"a": #acc, "b": #acc}}, 1)) == ""`: tooMuch,
 		// Texts.
-		`len(reduce(1..40, #acc + #acc, "x")) > 1`: tooMuch,
-		`let a = payload.a; let b = a + a + a + a; let c = b + b + b + b; let d = c + c + c + c; len(d + d + d + d) > 1`: tooMuch,
+		`len(reduce(1..40, #acc + #acc, "x")) > 1`: tooLarge,
+		`let a = payload.a; let b = a + a + a + a; let c = b + b + b + b; let d = c + c + c + c; len(d + d + d + d) > 1`: tooLarge,
 		`repeat(payload.a, 1000) == ""`:                    tooLong,
 		`repeat("ab", 9223372036854775807) == ""`:          tooLong,
 		`replace(payload.a, "a", payload.b) == ""`:         tooLong,
@@ -85,6 +85,14 @@ func TestExpressionsAreBounded(t *testing.T) {
 		}
 		if at != nil && len([]rune(err.Error())) > 600 {
 			t.Errorf("%s: the error has %d bytes", source, len(err.Error()))
+		}
+	}
+	// Ordinary work on the largest payload stays within the limits.
+	for _, source := range []string{
+		`len(payload.a + payload.b + payload.c) > 1`, `len(string(payload)) > 1`, `len(groupBy(payload.l, int(#) % 3)) == 3`,
+	} {
+		if _, delivered, err := try(t, r, mapped("m", source, nil), ev); !delivered || err != nil {
+			t.Errorf("%s: %t, %v", source, delivered, err)
 		}
 	}
 	// The size of a field's value is checked before it is encoded.

@@ -20,8 +20,9 @@ import (
 const (
 	// workBudget is measured in bytes of text examined. Spending all of it took up to 80 ms in benchmarks.
 	workBudget = 4 << 20
-	// memoryBudget is expr's limit on the array and object elements that one expression creates.
-	memoryBudget = 100_000
+	// memoryBudget is expr's limit on the elements and the bytes of text that one expression creates. It leaves room for
+	// 100,000 elements beside two strings of maxText.
+	memoryBudget = 625_000
 	// maxText limits the length of a string that an expression builds, in bytes.
 	maxText = 256 << 10
 )
@@ -97,11 +98,11 @@ var spendFunction = &builtin.Function{
 }
 
 // builtinCosts lists the expr built-ins that expressions may use, each with its approximate cost per byte of input.
-// The others are not deterministic (now, keys, values, groupBy), cost more than linear time (uniq), have bounded
+// The others are not deterministic (now, keys, values), cost more than linear time (uniq), have bounded
 // replacements in this package (repeat, replace, join, toJSON), or are not useful.
 var builtinCosts = map[string]int{
 	"all": 0, "none": 0, "any": 0, "one": 0, "filter": 0, "map": 0, "find": 0, "findIndex": 0, "findLast": 0,
-	"findLastIndex": 0, "count": 0, "sum": 1, "sortBy": 20, "reduce": 0,
+	"findLastIndex": 0, "count": 0, "sum": 1, "sortBy": 20, "reduce": 0, "groupBy": 0,
 	"first": 0, "last": 0, "get": 0, "take": 0, "len": 1, "reverse": 1, "concat": 1, "flatten": 2, "sort": 20,
 	"abs": 0, "ceil": 0, "floor": 0, "round": 0, "max": 1, "min": 1, "mean": 1, "median": 20,
 	"int": 1, "float": 1, "string": 4,
