@@ -10,8 +10,7 @@ import (
 
 // logJSONOptions holds the JSON options for the log. The output matches encoding/json, except that HTML characters are
 // not escaped, because escaping could grow a payload beyond the size that was accepted. Decoding is as lenient
-// as encoding/json, except that field names are case-sensitive. This preview of encoding/json/v2 takes about a
-// third of the time of encoding/json.
+// as encoding/json, except that field names are case-sensitive.
 var logJSONOptions = json.JoinOptions(
 	json.Deterministic(true), json.FormatNilSliceAsNull(true), json.FormatNilMapAsNull(true), jsonv1.OmitEmptyWithLegacySemantics(true),
 	jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true), jsontext.PreserveRawStrings(true),

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"time"
 )
 
 // Repeated is the reason for refusing a field or a parameter that has two values.
@@ -75,8 +74,6 @@ func standardError(err error) error {
 		return fmt.Errorf("unknown field %q", wrong.JSONPointer.LastToken())
 	case wrong.JSONKind == '"' && wrong.Err != nil: // the type's parser has refused the text
 		return wrong.Err
-	case wrong.GoType == reflect.TypeFor[time.Time]():
-		return errTimeNotString
 	}
 	value := kindNames[wrong.JSONKind]
 	if len(wrong.JSONValue) > 0 {

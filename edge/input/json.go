@@ -47,28 +47,22 @@ func CheckJSON(text []byte) error {
 
 const aTime = "an RFC 3339 time, such as 2027-06-12T16:00:00+02:00"
 
-var errTimeNotString = errors.New("a time must be a string with " + aTime)
-
 // Reason describes an error of [Strict] or of package encoding/json in terms of the JSON, without Go's types and time layouts.
 func Reason(err error) string {
 	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		field := embeddedName.ReplaceAllString(kind.Field, "")
-		return fmt.Sprintf("%s must be %s, not %.60s", cmp.Or(field, "the value"), wanted(kind.Type), kind.Value)
+		return fmt.Sprintf("%s must be %s, not %.60s", cmp.Or(kind.Field, "the value"), wanted(kind.Type), kind.Value)
 	}
 	if wrong, ok := errors.AsType[*time.ParseError](err); ok {
 		return fmt.Sprintf("%.60q is not %s", wrong.Value, aTime)
 	}
-	if strings.HasPrefix(err.Error(), "Time.Unmarshal") { // this error has no type of its own
-		return errTimeNotString.Error()
-	}
 	return strings.TrimPrefix(err.Error(), "json: ")
 }
 
-// embeddedName matches the name of an embedded struct in a field path. JSON names begin with a small letter.
-var embeddedName = regexp.MustCompile(`\b[A-Z]\w*\.`)
-
 // wanted describes the JSON value that a Go type expects.
 func wanted(t reflect.Type) string {
+	if t == reflect.TypeFor[time.Time]() {
+		return "a string with " + aTime
+	}
 	if t.Kind() == reflect.String || reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
 		return "a string"
 	}

@@ -76,7 +76,7 @@ func TestReasonNamesNoGoType(t *testing.T) {
 		`[]`:            "the value must be an object, not array",
 		`{"id":7}`:      "id must be a string, not number",
 		`{"wait":7}`:    "wait must be a string, not number",
-		`{"at":7}`:      "a time must be a string with an RFC 3339 time",
+		`{"at":7}`:      "at must be a string with an RFC 3339 time",
 		`{"at":"noon"}`: `"noon" is not an RFC 3339 time`,
 	} {
 		var into struct {
