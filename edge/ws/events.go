@@ -1,6 +1,10 @@
 package ws
 
-import "github.com/lxzan/gws"
+import (
+	"bytes"
+
+	"github.com/lxzan/gws"
+)
 
 // session links a gws connection to its client.
 type session struct {
@@ -24,14 +28,15 @@ func (events) OnPong(*gws.Conn, []byte) {}
 // long-lived reading goroutine keeps a small stack.
 func (events) OnMessage(conn *gws.Conn, m *gws.Message) {
 	c := sessionOf(conn).client
+	data := bytes.Clone(m.Bytes()) // a decompressed message has a buffer as large as the largest before it
+	_ = m.Close()
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		growStack()
-		c.handle(m.Bytes())
+		c.handle(data)
 	}()
 	<-done
-	_ = m.Close()
 }
 
 func (events) OnClose(conn *gws.Conn, err error) { sessionOf(conn).client.closed(err) }
