@@ -197,7 +197,7 @@ func (a *authority) read(ctx context.Context, token string, into jwt.Claims, reg
 	}
 	ctx, cancel := context.WithTimeout(ctx, jwksTimeout)
 	defer cancel()
-	parsed, err := a.parser.ParseWithClaims(token, into, a.keysFor(ctx))
+	parsed, err := a.parser.ParseWithClaims(strings.TrimSpace(token), into, a.keysFor(ctx)) // it may come from a file
 	if errors.Is(err, jwt.ErrTokenNotValidYet) {
 		parsed, err = a.early.ParseWithClaims(token, into, a.keysFor(ctx))
 	}

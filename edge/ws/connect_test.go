@@ -94,6 +94,17 @@ func TestInvalidTokenReasonIsLogged(t *testing.T) {
 
 // An expired token gets an error reply instead of a close code, so that the SDK reconnects with a new token.
 // Commands after the connect command are ignored.
+func TestTokenMayEndWithALineBreak(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := startInMemory(t).dial(t)
+		c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, grant(t, "couple-7", time.Minute, nil, nil)+"\r\n"))
+		if r := c.mustNext(); r.Connect == nil {
+			t.Errorf("reply %v, want a connection", r)
+		}
+	})
+}
+
 func TestExpiredTokenAtConnect(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
