@@ -35,7 +35,7 @@ var (
 func (s *Store) Query(ctx context.Context, q AdHoc, head func(names []string) error, row func(values []any) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	if q.Timeout > 0 { // the driver would turn a deadline into a setting, which a read-only user may not change
+	if q.Timeout > 0 { // with a deadline, the driver could report its connection's timeout first
 		defer time.AfterFunc(q.Timeout, func() { cancel(ErrTooSlow) }).Stop()
 	}
 	if q.Restrict {

@@ -17,14 +17,20 @@ import (
 )
 
 // insertContext sets the deduplication token for an insert. It also lifts the partition limit, which records
-// with wrong timestamps could exceed.
+// with wrong timestamps could exceed. The server stops the insert soon after the deadline of ctx, because later inserts and
+// erasures wait for it.
 func insertContext(ctx context.Context, id, token string) context.Context {
+	seconds := 0 // no limit
+	if deadline, ok := ctx.Deadline(); ok {
+		seconds = int(max(time.Until(deadline), 0).Seconds()) + 5
+	}
 	return clickhouse.Context(ctx,
 		clickhouse.WithQueryID(id+"-"+uniqueSuffix()), // the server refuses an id that is in use
 		clickhouse.WithSettings(clickhouse.Settings{
 			"insert_deduplicate":         1,
 			"insert_deduplication_token": token,
 			"async_insert":               0,
+			"max_execution_time":         seconds,
 			// Materialized views fill the rollups. Before 26.2 they would count a duplicate insert without this.
 			"deduplicate_blocks_in_dependent_materialized_views": 1,
 			"max_partitions_per_insert_block":                    0,

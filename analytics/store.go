@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -77,7 +78,12 @@ const noReadTimeout = 365 * 24 * time.Hour
 
 // openPools creates the connection pools, which connect on first use.
 func (s *Store) openPools() (err error) {
-	if s.conn, err = openConn(s.options); err != nil {
+	limited := *s.options
+	if limited.Protocol == clickhouse.HTTP { // otherwise a query would go on after its timeout, beside its retry
+		limited.Settings = clickhouse.Settings{"cancel_http_readonly_queries_on_client_close": 1}
+		maps.Copy(limited.Settings, s.options.Settings)
+	}
+	if s.conn, err = openConn(&limited); err != nil {
 		return err
 	}
 	unlimited := *s.options
