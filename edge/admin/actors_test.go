@@ -16,13 +16,13 @@ func TestActorsPageFiltersAndUpdates(t *testing.T) {
 	b := n.signedIn(t, adminKey)
 	b.get("/admin/actors").shows(t, `href="/admin/actors"`, "on n1", "Shard 0", "Totals by node", "What the columns mean")
 	b.get("/admin/actors?kind=shard&shard=0").shows(t, "1 matching actor")
-	b.get("/admin/actors?id=dashboard").shows(t, "No actors found")
+	b.get("/admin/actors?q=dashboard").shows(t, "No actors found")
 	b.get("/admin/actors?shard=x").shows(t, "There is no shard")
 	b.get("/admin/actors?node=n9").shows(t, "the nodes with actors are n1")
 	b.get("/admin/actors?kind=cake").shows(t, "no such kind")
 
 	n.publish(t, "supplier:dashboard:42", `{}`)
-	b.listen(timeout(t), "/admin/actors/live?id=dashboard").next("actors", "supplier:dashboard:42")
+	b.listen(timeout(t), "/admin/actors/live?q=dashboard").next("actors", "supplier:dashboard:42")
 }
 
 func TestActorsPageShowsFailuresAsText(t *testing.T) {

@@ -87,7 +87,7 @@ func TestResubmittedFormCreatesOneObject(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
-	form := url.Values{"form": {"token-1"}, "everybody": {"true"}, "category": {"project-management"}, "settings.signature": {"none"}, "settings.url": {"https://x.example"}}
+	form := url.Values{"formToken": {"token-1"}, "everybody": {"true"}, "category": {"project-management"}, "settings.signature": {"none"}, "settings.url": {"https://x.example"}}
 	first := b.post("/admin/connect/vendor/webhook/create", form, htmx()...).header.Get("Hx-Redirect")
 	second := b.post("/admin/connect/vendor/webhook/create", form, htmx()...).header.Get("Hx-Redirect")
 	back := b.get("/admin/connect?vendor=webhook&form=token-1").header.Get("Location")
@@ -97,7 +97,7 @@ func TestResubmittedFormCreatesOneObject(t *testing.T) {
 	for range 2 {
 		b.post(first+"/map", url.Values{"pattern": {"c:*"}}, htmx()...).shows(t, "Mapped: All events to")
 	}
-	mapping := mappingForm(map[string]string{"form": "token-2", "pattern": "d:{who}"})
+	mapping := mappingForm(map[string]string{"formToken": "token-2", "pattern": "d:{who}"})
 	mapping["to"][0] = strings.TrimPrefix(first, "/admin/connect/")
 	made := b.post("/admin/mappings/save", mapping, htmx()...).header.Get("Hx-Redirect")
 	if again := b.post("/admin/mappings/save", mapping, htmx()...).header.Get("Hx-Redirect"); made == "" || again != made || len(n.registry.Mappings()) != 2 {

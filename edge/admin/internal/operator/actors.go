@@ -22,7 +22,7 @@ type actorsView struct {
 }
 
 func (h *Handler) actors(v *site.Visit) (site.Screen, error) {
-	x := actorsView{filter: nodes.ActorFilter{Node: v.Trimmed("node"), Shard: v.Trimmed("shard"), Kind: v.Trimmed("kind"), ID: v.Trimmed("id")}}
+	x := actorsView{filter: nodes.ActorFilter{Node: v.Trimmed("node"), Shard: v.Trimmed("shard"), Kind: v.Trimmed("kind"), ID: v.Trimmed("q")}}
 	var err error
 	if x.ActorList, err = v.Nodes.Actors(v.Context(), x.filter); err != nil {
 		p := problem.Of(err)

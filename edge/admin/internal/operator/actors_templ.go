@@ -57,7 +57,7 @@ func actorsBody(v *site.Visit, x *actorsView) templ.Component {
 				}()
 			}
 			ctx = templ.InitializeContext(ctx)
-			templ_7745c5c3_Err = filterField("id", "Channel, integration or job", x.filter.ID, "any part of its ID").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = filterField("q", "Channel, integration or job", x.filter.ID, "any part of its ID").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -114,7 +114,7 @@ func (h *Handler) create(v *site.Visit, d contract.Description) (templ.Component
 	if receivesOnly { // there is nothing to test or to map
 		pause = nil
 	}
-	made, err := v.Integrations.Create(op.WithFormToken(v.Context(), v.PostFormValue("form")), op.BodyOf(integrations.Integration{
+	made, err := v.Integrations.Create(op.WithFormToken(v.Context(), v.PostFormValue("formToken")), op.BodyOf(integrations.Integration{
 		Name: strings.TrimSpace(v.PostFormValue("name")), Vendor: d.Vendor, Category: cmp.Or(d.Category, event.Category(strings.TrimSpace(v.PostFormValue("category")))),
 		Owner: owner, Everybody: everybody, Settings: settings, Channel: channelOf(v),
 		Unencrypted: v.PostFormValue("unencrypted") != "",

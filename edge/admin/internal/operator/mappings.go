@@ -243,7 +243,7 @@ func (h *Handler) saveMapping(v *site.Visit) (templ.Component, error) {
 	}
 	var stored mappings.Mapping
 	if m.ID == "" {
-		stored, err = v.Mappings.Create(op.WithFormToken(v.Context(), v.PostFormValue("form")), op.BodyOf(m))
+		stored, err = v.Mappings.Create(op.WithFormToken(v.Context(), v.PostFormValue("formToken")), op.BodyOf(m))
 	} else {
 		stored, err = v.Mappings.Put(v.Context(), mappings.PutInput{ID: m.ID, Body: m})
 	}
