@@ -16,7 +16,7 @@ type Config = site.Config
 type OIDCConfig = site.OIDCConfig
 
 // static holds the files that browsers load. The files under static/vendor are unmodified copies from the npm
-// packages htmx.org, idiomorph and uplot. Their names include the version.
+// packages htmx.org and uplot. Their names include the version.
 //
 //go:embed static
 var static embed.FS

@@ -22,7 +22,8 @@
 //     The script swaps them in and preserves focus, scroll position and form input.
 //  3. An action returns the component to swap into its form's hx-target. An error becomes a notice, or appears
 //     next to the field that it names (see site.WrongField). A form that creates an object carries a token from
-//     site.NewForm, so that submitting it twice creates only one.
+//     site.NewForm, so that submitting it twice creates only one. Do not name a field "form", or "id" in a form that is
+//     morphed: the field would hide a property of the form that htmx reads.
 //  4. Write name.templ, run "make generate" and commit both files. Prefer the existing classes in static/app.css.
 //     The content security policy forbids style attributes, inline scripts and hx-on. Use @drawing for a chart.
 //  5. Add a file to loadtest/js/admin that lists the URLs to check and the flows that must work.

@@ -32,7 +32,7 @@ function watch() {
   new PerformanceObserver((list) => {
     for (const e of list.getEntries()) window.benched.long = Math.max(window.benched.long, e.startTime + e.duration);
   }).observe({ type: 'longtask', buffered: true });
-  document.addEventListener('live', () => { window.benched.live += 1; });
+  document.addEventListener('htmx:after:settle', (e) => { if (!e.detail.task.sourceElement) window.benched.live += 1; }); // a live update has no source
   document.addEventListener('DOMContentLoaded', () => {
     new MutationObserver(() => window.benched.changes.push(performance.now())).observe(document.body, { subtree: true, childList: true, characterData: true });
   });

@@ -56,8 +56,7 @@ const browser = await launch();
 function watch(page) {
   const wrong = [];
   page.on('console', (m) => {
-    const replaced = /^htmx:(sendAbort|afterRequest)\b/.test(m.text()); // a newer preview aborts a slow one; a failure logs htmx:sendError
-    if (['error', 'warning'].includes(m.type()) && !replaced) wrong.push(`console: ${m.text()}`);
+    if (['error', 'warning'].includes(m.type())) wrong.push(`console: ${m.text()}`);
   });
   page.on('pageerror', (e) => wrong.push(`script: ${e.message}`));
   page.on('requestfailed', (r) => {

@@ -26,8 +26,6 @@ export function trackWork() {
   trackCalls(Response.prototype, 'json');
   trackCalls(Response.prototype, 'text');
 
-  addEventListener('htmx:beforeSend', ({ detail }) => trackUntil(detail.xhr, ['loadend'], `a request for ${detail.requestConfig.path}`));
-
   navigation.addEventListener('navigate', ({ destination, downloadRequest, signal }) => {
     const leaves = !destination.sameDocument && downloadRequest === null && destination.url.startsWith('http');
     if (leaves) trackUntil(signal, ['abort'], `a navigation to ${destination.url}`);

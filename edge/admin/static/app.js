@@ -28,14 +28,21 @@
     }
   }
 
-  // Morphing must not remove the elements that a script has drawn.
-  Idiomorph.defaults.callbacks.beforeNodeRemoved = (node) => !(node.dataset && 'keep' in node.dataset);
-  // It must not close open dialogs and details, clear checked boxes, or replace a search that is being typed, either.
-  const keptAttributes = new Map([['open', 'details, dialog'], ['checked', '[data-kept]'], ['value', '[role="search"] input:focus']]);
-  Idiomorph.defaults.callbacks.beforeAttributeUpdated = (name, el) => !(keptAttributes.has(name) && el.matches(keptAttributes.get(name)));
+  // ---- morphing: it must not close dialogs and details, or undo a choice that is being made ----
+  htmx.config.morphIgnore.push('open');
+  htmx.config.morphSkip = 'dialog[open] :is(input:not([type="hidden"]), select, textarea), .late select:focus, [data-chosen]';
   // The item that the planner has chosen as late stays chosen until the delay is set.
   document.addEventListener('change', (e) => { if (e.target.matches('.late select')) e.target.dataset.chosen = ''; });
   document.addEventListener('submit', (e) => e.target.querySelector('[data-chosen]')?.removeAttribute('data-chosen'));
+  // The other choices follow the server. Morphing sets only attributes, which a control ignores once the user has changed it.
+  document.addEventListener('htmx:after:settle', (e) => {
+    if (!e.detail.task.swapSpec.style.endsWith('Morph')) return;
+    for (const field of e.target.querySelectorAll('select, [type="checkbox"], [type="radio"]')) {
+      if (field.matches(`${htmx.config.morphSkip}, [data-kept]`)) continue;
+      if (field.options) for (const option of field.options) option.selected = option.defaultSelected;
+      else field.checked = field.defaultChecked;
+    }
+  });
 
   // ---- live parts: one stream per page, closed while the tab is hidden ----
   let source = null;
@@ -54,23 +61,15 @@
   }
   const tell = (text) => { trouble = text; say(); };
 
-  // A live update must not undo a choice in an open dialog.
-  const isDialogField = (node) => node instanceof Element && node.matches('dialog[open] :is(input:not([type="hidden"]), select, textarea)');
-
+  // Live parts use the extension API, because htmx.swap also rewrites the history entry, even during a navigation.
+  let insertContent;
+  htmx.registerExtension('live', { init: (api) => { insertContent = api.insertContent; } });
   function swap(id, html) {
-    const old = document.getElementById(id);
-    if (!old) return;
-    Idiomorph.morph(old, html, {
-      morphStyle: 'outerHTML',
-      ignoreActiveValue: document.activeElement.matches('input, select, textarea'),
-      callbacks: { beforeNodeMorphed: (node) => !isDialogField(node) && !node.matches?.('[data-chosen]') },
-    });
-    const now = document.getElementById(id);
-    if (now) {
-      htmx.process(now);
-      ago(now);
-      now.dispatchEvent(new CustomEvent('live', { bubbles: true }));
-    }
+    const focused = document.activeElement;
+    const template = document.createElement('template');
+    template.innerHTML = html;
+    insertContent({ target: document.getElementById(id), fragment: template.content, swapSpec: { style: 'outerMorph' } });
+    if (focused !== document.activeElement) focused.focus({ preventScroll: true }); // without moveBefore, a moved element loses the focus
   }
 
   function listen() {
@@ -120,8 +119,8 @@
   for (const field of document.querySelectorAll(':is(input, textarea):read-write')) { // she may have typed before this script loaded
     if (field.value && field.value !== field.defaultValue) markTyped(field);
   }
-  document.addEventListener('htmx:beforeOnLoad', (e) => {
-    if (e.detail.xhr.status !== 401 || !typed()) return;
+  document.addEventListener('htmx:before:response', (e) => {
+    if (e.detail.ctx.response.status !== 401 || !typed()) return;
     e.preventDefault();
     signedOut();
   });
@@ -153,8 +152,8 @@
     control.setAttribute('aria-invalid', 'true');
     return control;
   }
-  document.addEventListener('htmx:afterSwap', (e) => {
-    const form = e.detail.requestConfig?.elt.closest('form');
+  document.addEventListener('htmx:after:settle', (e) => {
+    const form = e.detail.task.sourceElement?.closest('form');
     const notice = e.target.id === 'notices' && e.target.querySelector('.notice.bad');
     if (!form || !notice) return;
     let first = null;
@@ -179,17 +178,26 @@
   }
   document.addEventListener('input', (e) => { if (e.target.matches('[aria-invalid="true"]') && !e.target.form?.dataset.check) clearWrong(e.target); });
 
-  // ---- dialogs and notices: errors clear on the next request, confirmations after a few seconds ----
-  document.addEventListener('htmx:beforeRequest', (e) => {
-    if (e.detail.requestConfig.verb !== 'post' || e.detail.target?.id === 'preview' || e.detail.elt.dataset.check === e.detail.requestConfig.path) return;
-    for (const old of document.querySelectorAll('#notices .notice, form > .notice.bad, .setup > .notice')) old.remove();
-    for (const el of e.detail.elt.querySelectorAll('form:not([data-check]) [aria-invalid="true"]')) clearWrong(el);
+  // ---- queued requests: the previous response may have removed the source, or changed a form's revision and secrets ----
+  document.addEventListener('htmx:before:request', (e) => {
+    const { request, sourceElement } = e.detail.ctx;
+    if (!sourceElement.isConnected) e.preventDefault();
+    else if (sourceElement.matches('form[data-check]')) request.body = new URLSearchParams(new FormData(sourceElement));
   });
-  document.addEventListener('htmx:afterSwap', (e) => {
+
+  // ---- dialogs and notices: errors clear on the next request, confirmations after a few seconds ----
+  document.addEventListener('htmx:before:request', (e) => {
+    if (e.defaultPrevented) return;
+    const { request, sourceElement, target } = e.detail.ctx;
+    if (request.method !== 'POST' || target?.id === 'preview' || sourceElement.dataset.check === request.action) return;
+    for (const old of document.querySelectorAll('#notices .notice, form > .notice.bad, .setup > .notice')) old.remove();
+    for (const el of sourceElement.querySelectorAll('form:not([data-check]) [aria-invalid="true"]')) clearWrong(el);
+  });
+  document.addEventListener('htmx:after:settle', (e) => {
     const good = e.target.id === 'notices' && e.target.querySelector('.notice.good');
     if (good) setTimeout(() => good.remove(), 8000);
   });
-  document.addEventListener('htmx:afterSwap', (e) => { if (e.target.id === 'prompt') e.target.querySelector('dialog')?.showModal(); });
+  document.addEventListener('htmx:after:settle', (e) => { if (e.target.id === 'prompt') e.target.querySelector('dialog')?.showModal(); });
   document.addEventListener('click', (e) => {
     const open = e.target.closest('[data-dialog]');
     if (open) document.getElementById(open.dataset.dialog)?.showModal();
@@ -231,10 +239,11 @@
     typesInto.dispatchEvent(new Event('input', { bubbles: true }));
   });
 
-  document.addEventListener('htmx:afterRequest', (e) => {
-    if (!e.detail.successful || e.detail.xhr.status >= 400 || 'stay' in e.detail.elt.dataset) return; // a refusal is swapped in, so htmx calls it successful
-    e.detail.elt.closest('dialog')?.close();
-    if (e.detail.requestConfig.path !== e.detail.elt.dataset?.check) e.detail.elt.closest('form:not(#edit)')?.removeAttribute('data-typed');
+  document.addEventListener('htmx:after:swap', (e) => {
+    const { request, response, sourceElement } = e.detail.ctx;
+    if (!request.form || response.status >= 400 || 'stay' in sourceElement.dataset) return;
+    request.form.closest('dialog')?.close();
+    if (request.action !== request.form.dataset.check && !request.form.matches('#edit')) request.form.removeAttribute('data-typed');
   });
 
   // ---- validation while typing: errors are shown only for fields that were edited ----
@@ -245,6 +254,7 @@
     if (!form) return;
     touch(e.target);
     clearTimeout(checking);
+    if (!form.checkValidity()) return; // htmx would report the invalid field, which moves the focus
     checking = setTimeout(() => htmx.ajax('POST', form.dataset.check, { source: form, target: form.dataset.into || form, swap: form.dataset.into ? 'innerHTML' : 'none' }), 350);
   });
   document.addEventListener('submit', (e) => {
@@ -256,7 +266,8 @@
     }
     for (const el of e.target.querySelectorAll('.field')) touch(el);
   });
-  document.addEventListener('htmx:oobAfterSwap', () => {
+  document.addEventListener('htmx:after:settle', (e) => {
+    if (e.detail.task.type !== 'oob') return;
     for (const el of document.querySelectorAll('[data-for]')) {
       document.getElementById(el.dataset.for)?.setAttribute('aria-invalid', el.textContent && el.closest('.touched') ? 'true' : 'false');
     }
@@ -295,7 +306,7 @@
   }
   document.addEventListener('input', (e) => { if (e.target.list?.id === 'known') fillKnown(e.target); });
   // The name may have been typed before its suggestions arrived. They must not replace a chosen supplier with a namesake.
-  document.addEventListener('htmx:afterSwap', (e) => {
+  document.addEventListener('htmx:after:settle', (e) => {
     const input = e.target.id === 'known' && $('[list="known"]');
     if (input && input.dataset.known !== input.value) fillKnown(input);
   });
@@ -314,13 +325,13 @@
     }
   });
 
-  document.addEventListener('htmx:afterSettle', (e) => {
+  document.addEventListener('htmx:after:settle', (e) => {
     if (e.target.id === 'content') address = ''; // the new page may lack what the stream has already sent
     ago(e.target);
     suggestZones();
     listen();
   });
-  document.addEventListener('htmx:sendError', () => tell('The server is not responding.'));
+  document.addEventListener('htmx:error', () => tell('The server is not responding.'));
   document.addEventListener('visibilitychange', listen);
   window.addEventListener('pagehide', () => source?.close());
   window.addEventListener('pageshow', (e) => { if (e.persisted) location.reload(); });

@@ -43,14 +43,12 @@
       series: [{ value: (_, v) => (v == null ? '–' : clock(v)) }, ...series],
       axes: [{ ...axis, incrs: [1, 5, 10, 15, 30, 60, 180, 360, 720, 1440, 2880, 5760].map((minutes) => 60 * minutes), values: (_, all) => all.map(clock) }, { ...axis, size: 72, values: (_, all) => all.map((v) => `${v} ${c.unit}`) }],
     }, data, el);
-    plot.root.dataset.keep = '';
     drawn.set(el.id, { plot, root: plot.root, text: el.dataset.chart, lines: c.lines.length, end: c.end, span: c.span });
   }
 
   const all = () => { for (const el of document.querySelectorAll('[data-chart]')) draw(el); };
   const again = () => { for (const [, one] of drawn) one.plot.destroy(); drawn.clear(); all(); };
-  document.addEventListener('live', all);
-  document.addEventListener('htmx:afterSettle', all);
+  document.addEventListener('htmx:after:settle', all);
   dark.addEventListener('change', again);
   new ResizeObserver(() => {
     for (const [id, one] of drawn) {

@@ -401,7 +401,7 @@ func filterForm(path string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 33, "\" hx-target=\"#content\" hx-swap=\"morph:outerHTML\" hx-push-url=\"true\" hx-trigger=\"submit, input delay:300ms\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 33, "\" hx-target=\"#content\" hx-swap=\"outerMorph\" hx-push-url=\"true\" hx-trigger=\"submit, input delay:300ms\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -60,7 +60,7 @@ func keysBody(v *site.Visit, all []access.Key) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 4, "\" hx-target=\"#key-made\" hx-disabled-elt=\"find button\"><div class=\"field\"><label for=\"name\">Name</label> <input id=\"name\" name=\"name\" maxlength=\"64\" placeholder=\"such as alice\" spellcheck=\"false\"></div><fieldset class=\"field\"><legend>Permissions</legend> ")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 4, "\" hx-target=\"#key-made\" hx-disable=\"find button\"><div class=\"field\"><label for=\"name\">Name</label> <input id=\"name\" name=\"name\" maxlength=\"64\" placeholder=\"such as alice\" spellcheck=\"false\"></div><fieldset class=\"field\"><legend>Permissions</legend> ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

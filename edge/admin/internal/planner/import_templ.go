@@ -51,7 +51,7 @@ func importBody(zone string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 2, "\" hx-encoding=\"multipart/form-data\" hx-trigger=\"change, submit\" hx-target=\"#result\" hx-swap=\"morph:innerHTML\" hx-sync=\"this:replace\" autocomplete=\"off\"><div class=\"head\"><div><h1>Import a spreadsheet</h1><p class=\"lead dim\">Import it again whenever it changes. Only the cells that you have changed are applied.</p></div><a class=\"button\" href=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 2, "\" hx-encoding=\"multipart/form-data\" hx-trigger=\"change, submit\" hx-target=\"#result\" hx-swap=\"innerMorph\" hx-sync=\"this:replace\" autocomplete=\"off\"><div class=\"head\"><div><h1>Import a spreadsheet</h1><p class=\"lead dim\">Import it again whenever it changes. Only the cells that you have changed are applied.</p></div><a class=\"button\" href=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -48,7 +48,7 @@ func supplierImportBody() templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 2, "\" hx-encoding=\"multipart/form-data\" hx-trigger=\"change, submit\" hx-target=\"#result\" hx-swap=\"morph:innerHTML\" hx-sync=\"this:replace\" autocomplete=\"off\"><div class=\"head\"><div><p class=\"dim\"><a href=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 2, "\" hx-encoding=\"multipart/form-data\" hx-trigger=\"change, submit\" hx-target=\"#result\" hx-swap=\"innerMorph\" hx-sync=\"this:replace\" autocomplete=\"off\"><div class=\"head\"><div><p class=\"dim\"><a href=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -19,7 +19,7 @@ import (
 // bundles lists the files that are concatenated into each served asset.
 var bundles = map[string][]string{
 	"app.css":   {"app.css", "planner.css", "runsheet.css"},
-	"app.js":    {"vendor/htmx-2.0.11.min.js", "vendor/idiomorph-ext-0.8.0.min.js", "app.js"},
+	"app.js":    {"vendor/htmx-4.0.2.min.js", "app.js"},
 	"chart.css": {"vendor/uPlot-1.6.32.min.css"},
 	"chart.js":  {"vendor/uPlot-1.6.32.iife.min.js", "chart.js"},
 	"editor.js": {"editor/dom.js", "editor/times.js", "editor/sheet.js", "editor/store.js", "editor/who.js", "editor/row.js", "editor/grid.js", "editor/editor.js"},

@@ -165,8 +165,8 @@ document.addEventListener('submit', async (e) => {
 const noteKey = `note ${form.dataset.url}`; // the note outlasts a cancelled review
 if (!store.state.unsent) sessionStorage.removeItem(noteKey);
 document.addEventListener('input', ({ target }) => { if (target instanceof HTMLTextAreaElement && target.name === 'note') sessionStorage.setItem(noteKey, target.value); });
-document.addEventListener('htmx:beforeOnLoad', (e) => {
-  if (/** @type {CustomEvent} */ (e).detail.xhr.getResponseHeader('HX-Redirect')) sessionStorage.removeItem(noteKey); // it is sent or discarded
+document.addEventListener('htmx:before:response', (e) => {
+  if (/** @type {CustomEvent} */ (e).detail.ctx.hx.redirect) sessionStorage.removeItem(noteKey); // it is sent or discarded
 });
 
 async function review() {
