@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -485,9 +486,7 @@ func (s *sink) serve(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	rec := receipt{n: len(s.got) + 1, path: r.URL.Path, id: r.Header.Get("Webhook-Id"), note: body.Note}
 	answer := s.answer
-	for k, v := range s.header {
-		w.Header()[k] = v
-	}
+	maps.Copy(w.Header(), s.header)
 	s.mu.Unlock()
 	rec.status = answer(rec)
 	s.mu.Lock()

@@ -45,7 +45,7 @@ func TestClusterLiveStatistics(t *testing.T) {
 	})
 	all, _ := second.Live(t.Context(), q)
 	sum := all.Rows[0].Sum()
-	if want := (live.Counts{Tally: analytics.Tally{Total: many + lost, Delivered: many, Dead: lost, InTime: many}, Attempts: many + lost, Failed: lost}); sum.Counts != want || sum.Quantiles(50)[0] <= 0 {
+	if want := (live.Counts{Total: many + lost, Delivered: many, Dead: lost, InTime: many, Attempts: many + lost, Failed: lost}); sum.Counts != want || sum.Quantiles(50)[0] <= 0 {
 		t.Errorf("together: %+v", sum)
 	}
 	for _, q := range []live.Query{{By: analytics.ByVendor, Last: 60, Series: true}, {By: analytics.ByIntegration, Last: 60}, {By: analytics.ByIntegration, Last: 60, Key: "i7"}} {

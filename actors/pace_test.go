@@ -135,7 +135,7 @@ func TestSystemsGetEveryEventOfAFlood(t *testing.T) {
 	f := newFlooded(t, inMay, event.Target{})
 	f.burst()
 	crm := f.desk(lenaUpdates)
-	for _, place := range strings.Fields("A B C D E F G H") {
+	for place := range strings.FieldsSeq("A B C D E F G H") {
 		f.say("caterer", `"venue":"`+place+`"`)
 	}
 	crm.await("A B C D E F G H")

@@ -203,7 +203,7 @@ func TestErasureTellsWeddingFromCoupleWithTheSameNumber(t *testing.T) {
 
 func TestScrubCoversSecondWeddingsAndConflicts(t *testing.T) {
 	t.Parallel()
-	w := &wedding.Wedding{ID: "9", Kinds: wedding.Kinds{WeddingID: "9", CoupleIDs: []string{"8"}, Strict: true}, Notices: []messaging.Notice{
+	w := &wedding.Wedding{ID: "9", WeddingID: "9", CoupleIDs: []string{"8"}, Strict: true, Notices: []messaging.Notice{
 		{Conflict: &facts.Conflict{Fact: "place", OtherValue: "ask ines@flowers.example"}},
 		{Conflict: &facts.Conflict{Fact: "place", OtherValue: "Barn"}},
 	}}

@@ -58,7 +58,7 @@ type labels struct {
 }
 
 func label(name string, text func(*origin) string) *labels {
-	return &labels{values: values[*string]{name: name}, text: text, known: map[string]*string{}}
+	return &labels{name: name, text: text, known: map[string]*string{}}
 }
 
 func (l *labels) add(from *origin) {

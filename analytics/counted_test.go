@@ -23,8 +23,8 @@ func TestListOfDeliveriesAddsUpToTheReport(t *testing.T) {
 	recordLog(t, store, log)
 
 	for _, q := range []analytics.DeliveryQuery{
-		{Page: analytics.Page{Limit: 3}},
-		{Page: analytics.Page{Limit: 2, Since: day, Until: day.AddDate(0, 0, 1)}, Counted: true},
+		{Limit: 3},
+		{Limit: 2, Since: day, Until: day.AddDate(0, 0, 1), Counted: true},
 	} {
 		report, err := store.SLO(t.Context(), analytics.SLOQuery{Now: time.Now()}.Between(q.Since, q.Until))
 		if err != nil || len(report.Rows) != 1 {

@@ -102,7 +102,7 @@ func TestFindDeliveries(t *testing.T) {
 		"slow":        {analytics.DeliveryQuery{SlowerThan: 5 * time.Second}, func(d analytics.DeliveryRow) bool { return time.Duration(d.Latency) > 5*time.Second }},
 		"id":          {analytics.DeliveryQuery{ID: first.ID}, func(d analytics.DeliveryRow) bool { return d.ID == first.ID }},
 		"outcome":     {analytics.DeliveryQuery{Outcome: event.Dead}, func(d analytics.DeliveryRow) bool { return d.Outcome == event.Dead && !fixed(d) }},
-		"time": {analytics.DeliveryQuery{Page: analytics.Page{Since: since, Until: until}}, func(d analytics.DeliveryRow) bool {
+		"time": {analytics.DeliveryQuery{Since: since, Until: until}, func(d analytics.DeliveryRow) bool {
 			return !d.FinishedAt.Before(since.Truncate(time.Microsecond)) && d.FinishedAt.Before(until.Truncate(time.Microsecond))
 		}},
 		"own":  {analytics.DeliveryQuery{Among: []string{"slack-1", "email-2"}}, func(d analytics.DeliveryRow) bool { return d.Integration == "slack-1" || d.Integration == "email-2" }},
@@ -192,7 +192,7 @@ func TestFindAudit(t *testing.T) {
 		"kind":      {analytics.AuditQuery{Action: "integration"}, "10"},
 		"target":    {analytics.AuditQuery{Target: "crm", Outcome: "ok"}, "6430"},
 		"odd":       {analytics.AuditQuery{Actor: odd, Action: odd, Target: odd, Outcome: odd}, "7"},
-		"time":      {analytics.AuditQuery{Page: analytics.Page{Since: base.Add(time.Second), Until: base.Add(2 * time.Second)}}, "32"},
+		"time":      {analytics.AuditQuery{Since: base.Add(time.Second), Until: base.Add(2 * time.Second)}, "32"},
 		"an owner":  {analytics.AuditQuery{Owner: alice}, "10"},
 		"odd owner": {analytics.AuditQuery{Owner: map[string]string{odd: odd, "supplierId": "42"}}, "1"},
 		"both":      {analytics.AuditQuery{Action: "integration.put", Owner: alice}, "0"},

@@ -369,8 +369,7 @@ func FuzzDecode(f *testing.F) {
 		}
 		again, err := json.Marshal(record)
 		if err != nil {
-			var unsupported *json.MarshalerError // a year beyond 9999, which JSON times cannot have
-			if !errors.As(err, &unsupported) {
+			if _, ok := errors.AsType[*json.MarshalerError](err); !ok {
 				t.Fatal(err)
 			}
 			return

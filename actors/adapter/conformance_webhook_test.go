@@ -103,8 +103,7 @@ func (c *conformance) webhooks(t *testing.T, a contract.Adapter, in event.Integr
 			_, err := conn.(contract.Handshaker).Handshake(url.Values{
 				"hub.mode": {"subscribe"}, "hub.challenge": {"1"}, "hub.verify_token": {"guess"},
 			})
-			var verify *contract.VerifyError
-			if !errors.As(err, &verify) {
+			if _, ok := errors.AsType[*contract.VerifyError](err); !ok {
 				t.Errorf("a wrong verify token gives %v", err)
 			}
 		})

@@ -42,8 +42,7 @@ func fuzzDecode(f *testing.F, vendor string) {
 	f.Fuzz(func(t *testing.T, body []byte, stamp string) {
 		got, err := r.Decode(&contract.Inbound{Header: http.Header{"Webhook-Timestamp": {stamp}}, Body: body})
 		if err != nil {
-			var decode *contract.DecodeError
-			if !errors.As(err, &decode) {
+			if _, ok := errors.AsType[*contract.DecodeError](err); !ok {
 				t.Fatalf("%T: %v", err, err)
 			}
 			if len(got.Messages) != 0 || got.Reply != nil {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -62,9 +63,7 @@ func TestSettingsStrict(t *testing.T) {
 		check(with(`"colour":"blue"`), secrets, "settings.colour", allowed)
 		check(with(`"URL":"https://x.example"`), secrets, "settings.URL", allowed)
 		more := event.Secrets{"tooth": {event.SecretOf("x")}}
-		for name, values := range secrets {
-			more[name] = values
-		}
+		maps.Copy(more, secrets)
 		check(settings, more, "secrets.tooth", "is not known")
 		check(settings+"{}", secrets, "settings", "after")
 		for _, bad := range []string{"[]", "7", `"x"`, "{", `{"a"`, `{"a":}`, `{"url":"x",`} {

@@ -183,8 +183,7 @@ func TestGuardSeesResolvedAddresses(t *testing.T) {
 	for _, host := range []string{"plain.attacker.test", "mapped.attacker.test", "meta.attacker.test", "localhost", "127.0.0.1", "::1"} {
 		d := net.Dialer{Resolver: resolver, ControlContext: delivery.NewGuard(nil).Control}
 		conn, err := d.DialContext(t.Context(), "tcp", net.JoinHostPort(host, port))
-		var blocked *delivery.BlockedError
-		if !errors.As(err, &blocked) {
+		if _, ok := errors.AsType[*delivery.BlockedError](err); !ok {
 			t.Errorf("%s: got %v, want a *BlockedError", host, err)
 		}
 		if err == nil {

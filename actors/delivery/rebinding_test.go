@@ -47,7 +47,7 @@ func serveDNS(t *testing.T, names map[string][]string) *net.Resolver {
 				continue
 			}
 			q := m.Questions[0]
-			m = dnsmessage.Message{Header: dnsmessage.Header{ID: m.ID, Response: true}, Questions: m.Questions}
+			m = dnsmessage.Message{ID: m.ID, Response: true, Questions: m.Questions}
 			if answers := names[strings.TrimSuffix(q.Name.String(), ".")]; len(answers) == 0 {
 				m.RCode = dnsmessage.RCodeNameError
 			} else {

@@ -142,8 +142,7 @@ func TestSenderRefusesWhatCannotBeCalled(t *testing.T) {
 		"header value": http1(event.HTTPCall{Method: "POST", URL: "http://127.0.0.1:1", Header: http.Header{"X": {"s3cret\r\nY: 1"}}}),
 	} {
 		a := s.Do(within(t, time.Minute), call)
-		var wrong *delivery.CallError
-		if !errors.As(a.Err, &wrong) {
+		if _, ok := errors.AsType[*delivery.CallError](a.Err); !ok {
 			t.Errorf("%s: got %v, want a *CallError", name, a.Err)
 			continue
 		}

@@ -65,7 +65,7 @@ func (rp Reporter) transferredMessage(ctx context.Context, d *event.Delivery, c 
 			return nil, err
 		case w == nil, !slices.ContainsFunc(rp.s.Addresses(d), works):
 		case c.Correction != "", !t.Reminder.IsZero(), facts.OnlyFacts(c) && !t.Again:
-			return &MessageContent{MessageContent: messaging.MessageContent{Skip: event.ReasonSuperseded}}, nil
+			return &MessageContent{Skip: event.ReasonSuperseded}, nil
 		default:
 			return rp.MessageFrom(w, d, c, t), nil
 		}

@@ -61,7 +61,7 @@ func (rp Reporter) BeginMessage(ctx context.Context, d *event.Delivery, c event.
 	case err != nil:
 		return nil, err
 	case result.Superseded:
-		return &MessageContent{MessageContent: messaging.MessageContent{Skip: event.ReasonSuperseded}}, nil
+		return &MessageContent{Skip: event.ReasonSuperseded}, nil
 	}
 	return result.Message, nil
 }

@@ -66,7 +66,7 @@ func examples() map[string]keeper.Request {
 		"inherit":          {Command: &keeper.Inherit{Duplicate: "c2", People: []string{"ana"}}},
 		"relinquish":       {Command: &keeper.Relinquish{People: []string{"ana"}}},
 		"ask-again":        {Command: &keeper.AskAgain{Participant: "ana"}},
-		"readdress":        {Command: &keeper.Readdress{Participant: "ana", AddressChange: messaging.AddressChange{Right: to}}},
+		"readdress":        {Command: &keeper.Readdress{Participant: "ana", Right: to}},
 		"wake":             {Command: &keeper.Wake{}},
 		"wake-sent":        {Command: &keeper.Wake{Sent: 2}},
 		"review":           {Command: &keeper.Review{}},

@@ -108,7 +108,7 @@ func TestExpressionsAreBounded(t *testing.T) {
 	}
 	// All expressions of a mapping share one budget.
 	fields := map[string]string{}
-	for _, name := range strings.Split("abcdefghijkl", "") {
+	for name := range strings.SplitSeq("abcdefghijkl", "") {
 		fields[name] = `count(payload.l, # > 1 and # > 2 and # > 3)`
 	}
 	if _, _, err := try(t, r, mapped("m", "", fields), ev); err == nil || !strings.Contains(err.Error(), tooMuch) {

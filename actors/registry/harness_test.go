@@ -190,7 +190,7 @@ func (m *memory) DeleteRevision(_ context.Context, key string, note []byte, revi
 	}
 	delete(m.values, key)
 	m.revision++
-	m.tell(stream.Change{Value: stream.Value{Key: key, Data: note, Revision: m.revision}, Deleted: true})
+	m.tell(stream.Change{Key: key, Data: note, Revision: m.revision, Deleted: true})
 	return nil
 }
 

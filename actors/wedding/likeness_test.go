@@ -10,7 +10,7 @@ func TestLikeness(t *testing.T) {
 	t.Parallel()
 	own := wedding.Entry{
 		Key: "a", Couple: "Zoë & Malik", Start: "2027-06-12T15:00:00+02:00",
-		Owners: []string{"supplierId=1"}, Kinds: wedding.Kinds{WeddingID: "a"},
+		Owners: []string{"supplierId=1"}, WeddingID: "a",
 	}
 	for name, c := range map[string]struct {
 		change func(*wedding.Entry)

@@ -61,7 +61,7 @@ func (s *stage) join(id, supplier string, kinds ...string) {
 		s.t.Fatal(err)
 	}
 	for _, kind := range kinds {
-		s.methods[id] = append(s.methods[id], tracking.Method{Address: tracking.Address{Integration: kind + supplier}, Kind: kind, AddressKind: contract.ReachByKind(kind).Address})
+		s.methods[id] = append(s.methods[id], tracking.Method{Integration: kind + supplier, Kind: kind, AddressKind: contract.ReachByKind(kind).Address})
 	}
 }
 

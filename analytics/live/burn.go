@@ -29,7 +29,7 @@ func (r *Report) Burn(now time.Time, pairs ...analytics.BurnPair) []analytics.Bu
 	slices.SortFunc(all, func(a, b Row) int { return cmp.Compare(a.Key, b.Key) })
 	for _, row := range all {
 		in := func(window time.Duration) analytics.Tally {
-			sum := Counts{Tally: analytics.Tally{Waiting: r.Late[row.Key]}}
+			sum := Counts{Waiting: r.Late[row.Key]}
 			for _, m := range row.Minutes {
 				if window <= Span && m.At > now.Unix()/60-int64(window/time.Minute) {
 					sum.add(&m.Counts)

@@ -326,7 +326,7 @@ func TestQueries(t *testing.T) {
 func TestInvalidLatenciesAreRejected(t *testing.T) {
 	t.Parallel()
 	row := func(l live.Latencies) live.Report {
-		return live.Report{Rows: []live.Row{{Key: "slack", Minutes: []live.Minute{{At: 7, Figures: live.Figures{Counts: live.Counts{Tally: analytics.Tally{Total: 1, Delivered: 1}}, Latencies: l}}}}}}
+		return live.Report{Rows: []live.Row{{Key: "slack", Minutes: []live.Minute{{At: 7, Total: 1, Delivered: 1, Latencies: l}}}}}
 	}
 	for _, bad := range []live.Latencies{{0, 1}, {1}, {0xff}, {0xff, 0xff, 0x7f, 1}, {1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f}, {0xd1, 0x03, 1}} {
 		r := row(live.Latencies{3, 1})

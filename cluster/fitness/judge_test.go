@@ -47,7 +47,7 @@ func (m model) seenBy(self *machine) *fitness.Cluster {
 			continue
 		}
 		state := n.verdict.State
-		w := fitness.Witness{Member: cluster.Member{Name: n.name, State: cluster.Up, Failed: state != fitness.Fit, CutOff: state == fitness.CutOff}}
+		w := fitness.Witness{Name: n.name, State: cluster.Up, Failed: state != fitness.Fit, CutOff: state == fitness.CutOff}
 		if !n.old && !slices.Contains(self.unreached, n.name) {
 			w.Report, w.Fresh = n.report, true
 		}

@@ -114,7 +114,7 @@ func (s *Supervisor) enter(k key) *state {
 	defer s.mu.Unlock()
 	j := s.jobs[k]
 	if j == nil {
-		j = &state{Status: Status{Name: k.name}}
+		j = &state{Name: k.name}
 		if k.shard != noShard {
 			j.Shard = &k.shard
 		}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -47,9 +48,7 @@ func (f folder) without(name string) folder {
 
 func (f folder) with(name string, data []byte) folder {
 	other := folder{}
-	for n, b := range f {
-		other[n] = b
-	}
+	maps.Copy(other, f)
 	delete(other, name)
 	if data != nil {
 		other[name] = bytes.NewBuffer(data)

@@ -197,7 +197,7 @@ func TestAWeddingInSeveralBlocksStaysRemoved(t *testing.T) {
 	must(t, natsserver.TuneForRandomAccess(j.Server(), "WED"))
 	var revision uint64
 	for _, data := range []string{"first", "second"} {
-		for _, neighbor := range strings.Split("abcdefghijklmnop", "") {
+		for neighbor := range strings.SplitSeq("abcdefghijklmnop", "") {
 			saveWedding(t, j, data+neighbor, strings.Repeat(".", 20_000), 0)
 		}
 		revision = saveWedding(t, j, "deleted", data, revision)

@@ -16,7 +16,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/durability"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
-	"github.com/wedsync/wedsync/cluster/journal/internal/natsconn"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/internal/space"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
@@ -154,10 +153,8 @@ func (j *Journal) connect(ctx context.Context) (err error) {
 
 func (j *Journal) chooseBackend() {
 	s := backend.Settings{
-		Config: natsconn.Config{
-			Life: j.life, ID: uuid.New().String(), Path: j.path, Plan: j.plan, Jet: j.jet, Patience: j.cfg.Patience, AckTimeout: j.cfg.ackTimeout,
-			Metrics: j.cfg.Metrics, Lost: j.Health.Lost, Acknowledged: j.follower.Acknowledged,
-		},
+		Life: j.life, ID: uuid.New().String(), Path: j.path, Plan: j.plan, Jet: j.jet, Patience: j.cfg.Patience, AckTimeout: j.cfg.ackTimeout,
+		Metrics: j.cfg.Metrics, Lost: j.Health.Lost, Acknowledged: j.follower.Acknowledged,
 		Node: j.cfg.Node, Dir: j.dir, Budget: j.cfg.budget(), Catalog: j.catalog, Watchdog: j.Health, Checker: j.Integrity,
 		Logger: j.log, Step: j.startup.waitFor, Salvaging: j.cfg.salvaging, CreateFallback: j.cfg.createFallback,
 	}

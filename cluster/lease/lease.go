@@ -215,7 +215,7 @@ func (l *Leases) write(ctx context.Context, key string, value any, revision uint
 		return 0, err
 	}
 	if revision, err = l.store.Update(ctx, key, data, revision); err == nil {
-		l.observe(stream.Change{Value: stream.Value{Key: key, Data: data, Revision: revision}})
+		l.observe(stream.Change{Key: key, Data: data, Revision: revision})
 	}
 	return revision, err
 }

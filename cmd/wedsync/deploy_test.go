@@ -62,7 +62,7 @@ func image(t *testing.T) (environ map[string]string, user string) {
 	}
 	environ = map[string]string{}
 	for _, line := range imageSetting.FindAllSubmatch(text, -1) {
-		for _, setting := range strings.Fields(string(line[1])) {
+		for setting := range strings.FieldsSeq(string(line[1])) {
 			name, value, _ := strings.Cut(setting, "=")
 			environ[name] = value
 		}

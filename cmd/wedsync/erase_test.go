@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -38,7 +37,7 @@ mappings:
 	if err := json.Unmarshal([]byte(d.do("erase", "c1", "--yes", "--json")), &erased); err != nil {
 		t.Fatal(err)
 	}
-	if want := (dataCounts{Erased: eraser.Erased{Events: 1, Records: 1}}); erased.Analytics || erased.Removed != want || !erased.Left.none() {
+	if want := (dataCounts{Events: 1, Records: 1}); erased.Analytics || erased.Removed != want || !erased.Left.none() {
 		t.Errorf("erased %+v, want %+v", erased, want)
 	}
 	entries, err := d.node.Journal.Records(t.Context(), 0, 100, time.Second)

@@ -81,10 +81,11 @@ func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	s := &Sessions{cfg: cfg, replica: replica[session]{
+	s := &Sessions{
+		cfg:    cfg,
 		bucket: cfg.Bucket, prefix: sessionPrefix, decode: readSession,
 		expired: func(_ string, one session) bool { return !cfg.Now().Before(one.Ends) },
-	}}
+	}
 	if err := s.open(ctx, cfg.Nodes, "sessions", cfg.Jobs, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load sessions: %w", err)
 	}

@@ -58,7 +58,7 @@ func (s fakeAnalytics) SLO(_ context.Context, q analytics.SLOQuery) (analytics.S
 func (s fakeAnalytics) Series(_ context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error) {
 	t := analytics.Tally{Total: 4, Delivered: 3, InTime: 2, Dead: 1}
 	return analytics.SLOSeries{By: q.By, Key: key, Points: []analytics.SLOPoint{
-		{At: q.Now.Add(-2 * time.Minute), Tally: t}, {At: q.Now.Add(-time.Minute), Tally: analytics.Tally{Excluded: 1}}, {At: q.Now, Tally: analytics.Tally{Total: 1, Delivered: 1, InTime: 1}},
+		{At: q.Now.Add(-2 * time.Minute), Tally: t}, {At: q.Now.Add(-time.Minute), Excluded: 1}, {At: q.Now, Total: 1, Delivered: 1, InTime: 1},
 	}}, s.err
 }
 
@@ -177,7 +177,7 @@ func (s *slowAnalytics) SLO(ctx context.Context, q analytics.SLOQuery) (analytic
 
 func TestSlowQueryDoesNotBlockOtherQueries(t *testing.T) {
 	t.Parallel()
-	s := &slowAnalytics{fakeAnalytics: fakeAnalytics{asked: &analytics.DeliveryQuery{}}, held: make(chan struct{}), release: make(chan struct{})}
+	s := &slowAnalytics{asked: &analytics.DeliveryQuery{}, held: make(chan struct{}), release: make(chan struct{})}
 	b := start(t, func(c *api.Config) { c.Analytics = func() api.Analytics { return s } }).signedIn(t, adminKey)
 	slow := make(chan response, 1)
 	go func() { slow <- b.get("/admin/slo?by=vendor") }()

@@ -323,7 +323,7 @@ type numbers struct {
 
 func (s *numbers) SLO(_ context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
 	s.query = q
-	rows := append([]analytics.SLORow{{Key: "slack", Standing: analytics.Standing{Tally: analytics.Tally{Total: 3, Delivered: 3}}}}, s.rows...)
+	rows := append([]analytics.SLORow{{Key: "slack", Total: 3, Delivered: 3}}, s.rows...)
 	if q.Among != nil {
 		rows = slices.DeleteFunc(rows, func(r analytics.SLORow) bool { return !slices.Contains(q.Among, r.Key) })
 	}

@@ -75,7 +75,7 @@ func AddRaw[I, O any](r Router, id, route string, f func(context.Context, *I) (*
 }
 
 func (r Router) declare(id, route string, scopes Scopes, summary string, options []Option) *Spec {
-	spec := &Spec{Guard: Guard{ID: id, Scopes: scopes, audit: r.set.Audit}, Tag: r.tag, Summary: summary}
+	spec := &Spec{ID: id, Scopes: scopes, audit: r.set.Audit, Tag: r.tag, Summary: summary}
 	spec.Method, spec.Path, _ = strings.Cut(route, " ")
 	for _, apply := range options {
 		apply(spec)

@@ -157,7 +157,7 @@ func (v *visit) connectGoogle() error {
 	if grant.CalendarID == former {
 		_, err = v.Integrations.SetSecrets(ctx, integrations.SecretsInput{ID: card.system.ID, Body: secrets})
 		if err = cmp.Or(err, v.tryNow(&system{Integration: *card.system})); err == nil {
-			_, err = v.Deliveries.ReplayMany(ctx, op.BodyOf(deliveries.ReplayManyInputBody{DeadFilter: deliveries.DeadFilter{Integration: card.system.ID}, Limit: lettersShown}))
+			_, err = v.Deliveries.ReplayMany(ctx, op.BodyOf(deliveries.ReplayManyInputBody{Integration: card.system.ID, Limit: lettersShown}))
 		}
 		return err
 	}

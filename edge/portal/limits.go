@@ -11,8 +11,7 @@ import (
 // readForm parses a submitted form. It returns a problem only if the form is too large, because the handlers
 // treat a malformed form like an empty one.
 func readForm(r *http.Request) error {
-	var large *http.MaxBytesError
-	if errors.As(errors.Join(r.ParseForm(), r.ParseMultipartForm(maxForm)), &large) { //nolint:gosec // protect limits the body
+	if _, ok := errors.AsType[*http.MaxBytesError](errors.Join(r.ParseForm(), r.ParseMultipartForm(maxForm))); ok { //nolint:gosec // protect limits the body
 		return problem.New(problem.BodyTooLarge, "the form is larger than %d bytes; shorten its fields", maxForm)
 	}
 	return nil

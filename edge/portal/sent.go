@@ -113,7 +113,7 @@ func (v *visit) sentList(all []integrations.Integration) (list []update, next st
 	}
 	seen := map[string]bool{}
 	if after == "" {
-		waiting, _ := op.Items(v.Deliveries.FindWaiting(v.Context(), deliveries.WaitingFilter{Paging: op.Paging{Limit: sentShown}})) // on error, still show the finished ones
+		waiting, _ := op.Items(v.Deliveries.FindWaiting(v.Context(), deliveries.WaitingFilter{Limit: sentShown})) // on error, still show the finished ones
 		for _, w := range waiting {
 			seen[w.ID] = true
 			list = append(list, update{
@@ -130,7 +130,7 @@ func (v *visit) sentList(all []integrations.Integration) (list []update, next st
 	for i := range letters {
 		byDelivery[letters[i].Letter.Delivery.ID] = &letters[i]
 	}
-	rows, next, err := op.Paged(v.Deliveries.Find(v.Context(), deliveries.Filter{Paging: op.Paging{After: after, Limit: sentShown}}))
+	rows, next, err := op.Paged(v.Deliveries.Find(v.Context(), deliveries.Filter{After: after, Limit: sentShown}))
 	for _, r := range rows {
 		if seen[r.ID] || r.Outcome == event.Skipped && !mattersSkipped(r.EventType, r.Reason) {
 			continue // a replayed delivery has several rows, and the newest counts

@@ -130,9 +130,11 @@ func (c *calendar) listingOf(w *wedding.Wedding) listing {
 	sum := w.Book().WithDecline(b, b.Listing())
 	start, _ := event.ReadMoment(cmp.Or(sum.Start, sum.PostponedFrom)) // zero if there is none
 	end, _ := event.ReadMoment(sum.End)
-	l := listing{record: w, summary: sum, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence}
-	l.postponed = sum.PostponedFrom != ""
-	l.details = details{Couple: sum.Couple, Start: start.UTC(), AllDay: start.AllDay, Venue: sum.Location(), Cancelled: sum.Cancelled || sum.Withdrawn}
+	l := listing{
+		record: w, summary: sum, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence,
+		postponed: sum.PostponedFrom != "",
+		details:   details{Couple: sum.Couple, Start: start.UTC(), AllDay: start.AllDay, Venue: sum.Location(), Cancelled: sum.Cancelled || sum.Withdrawn},
+	}
 	if !end.AllDay && !start.AllDay {
 		l.End = end.UTC()
 	}

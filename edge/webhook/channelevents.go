@@ -58,7 +58,7 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 	if err := h.admit(c, in); err != nil {
 		return nil, err
 	}
-	return h.process(ctx, c, &verified{in: in, conn: conn, id: id, window: window, channelEvent: true, parsed: ev, Inbound: contract.Inbound{Body: body}})
+	return h.process(ctx, c, &verified{in: in, conn: conn, id: id, window: window, channelEvent: true, parsed: ev, Body: body})
 }
 
 // channelMessage decodes a verified channel event.
@@ -78,7 +78,7 @@ func (h *Handler) channelMessage(v *verified) (_ decoded, err error) {
 	if strings.HasPrefix(v.id, signatureID) { // it is used once, whatever the rest of the body says
 		m.ID = v.id
 	}
-	return decoded{id: v.id, body: v.Body, channel: ev.Channel, Reception: contract.Reception{Messages: []event.Message{m}}}, nil
+	return decoded{id: v.id, body: v.Body, channel: ev.Channel, Messages: []event.Message{m}}, nil
 }
 
 // signatureID begins the ID of an event that is signed only in its body.

@@ -175,7 +175,7 @@ func (h *Handler) subjectOf(c *call, v *verified, got *decoded) event.Event {
 	if _ = json.Unmarshal(v.Body, &stated); event.CheckType(stated.Type) != nil { // the body may have any shape
 		stated.Type = ""
 	}
-	about := decoded{channel: got.channel, Reception: contract.Reception{Messages: []event.Message{{}}}}
+	about := decoded{channel: got.channel, Messages: []event.Message{{}}}
 	if len(got.Messages) == 1 {
 		about.Messages = got.Messages
 	}

@@ -67,7 +67,7 @@ func (d *nameServer) serve(conn *net.UDPConn) {
 }
 
 func (d *nameServer) respond(query *dnsmessage.Message, client netip.Addr) *dnsmessage.Message {
-	m := &dnsmessage.Message{Header: dnsmessage.Header{ID: query.ID, Response: true, Authoritative: true}, Questions: query.Questions}
+	m := &dnsmessage.Message{ID: query.ID, Response: true, Authoritative: true, Questions: query.Questions}
 	q := query.Questions[0]
 	switch address, known := d.addresses[q.Name.String()]; {
 	case d.failsFor.Load() == client.String():

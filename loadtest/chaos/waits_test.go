@@ -15,7 +15,7 @@ func second(n int) time.Time { return time.Date(2027, time.May, 1, 12, 0, n, 0, 
 func oneEvent() waitMeter {
 	return waitMeter{
 		nodes: 3, nodeOf: map[string]string{"browser": "n2"},
-		faults: []injection{{Window: checker.Window{From: second(0), To: second(20), Nodes: []string{"n3"}}}},
+		faults: []injection{{From: second(0), To: second(20), Nodes: []string{"n3"}}},
 		history: &checker.History{
 			Ops:       []checker.Op{{Channel: "a", ID: "e1", Node: "n1", Seq: 1, Start: second(10), End: second(11)}},
 			Sightings: []checker.Sighting{{Subscriber: "browser", Channel: "a", EventID: "e1", Seq: 1, At: second(12)}},

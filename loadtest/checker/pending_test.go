@@ -19,7 +19,7 @@ func TestPendingDeliveriesAreNotLost(t *testing.T) {
 		"another integration's backlog": {[]string{"14:00"}, map[string]int{"venue": 2}, 0, 2, 1},
 		"the lane has moved on":         {[]string{"15:00"}, map[string]int{"crm": 9}, 1, 1, 0},
 	} {
-		s := &season{History: checker.History{Logs: map[string][]checker.Entry{}, Backlog: c.backlog}, now: start}
+		s := &season{Logs: map[string][]checker.Entry{}, Backlog: c.backlog, now: start}
 		for _, id := range []string{"14:00", "15:00", "16:00"} {
 			s.publish("a", id, 0)
 		}

@@ -77,7 +77,7 @@ func (w *world) playBadNight(d dice) []finding {
 func (w *world) newVictims(d dice, mishaps ...mishap) (all []*victim) {
 	for i, m := range mishaps {
 		id := "night-" + string(m)
-		v := &victim{supplier: supplier{id: id, name: id}, mishap: m, weddings: []string{id}, newcomer: d.oneIn(2)}
+		v := &victim{id: id, name: id, mishap: m, weddings: []string{id}, newcomer: d.oneIn(2)}
 		switch m {
 		case carrierDrops, carrierStalls:
 			v.mobile = fmt.Sprintf("+336399820%02d", i)

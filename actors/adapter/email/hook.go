@@ -153,7 +153,7 @@ func checkMailStamp(stamp string, now time.Time) error {
 // Decode reads a provider's events or a mail that has come back. It leaves out everything that is not about a mail from
 // wedsync. It sets a reply because Mailgun and Postmark require status 200.
 func (c *emailConn) Decode(r *contract.Inbound) (contract.Reception, error) {
-	in := &mailReception{conn: c, Reception: contract.Reception{Reply: []byte{}}}
+	in := &mailReception{conn: c, Reply: []byte{}}
 	_, _, byPassword := (&http.Request{Header: r.Header}).BasicAuth()
 	var err error
 	switch text := bytes.TrimSpace(r.Body); {

@@ -25,7 +25,7 @@ import (
 )
 
 func init() {
-	contract.Register(&settings.Addresser{Vendor: settings.Vendor{Description: describe(), Read: connect}, Check: checkRecipient})
+	contract.Register(&settings.Addresser{Description: describe(), Read: connect, Check: checkRecipient})
 }
 
 var (

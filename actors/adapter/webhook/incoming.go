@@ -57,7 +57,7 @@ func reshape(incoming *expression.Expression, body []byte) (*reading, error) {
 	if result.Payload == nil {
 		return nil, incomingError("returned no payload")
 	}
-	m := &reading{Message: event.Message{Type: result.Type, ID: string(result.ID)}}
+	m := &reading{Type: result.Type, ID: string(result.ID)}
 	if result.OccurredAt != "" {
 		if m.OccurredAt, err = readStamp(string(result.OccurredAt)); err != nil {
 			return nil, incomingError("returned the occurredAt %.80q, which is neither a time with an offset nor a Unix time", result.OccurredAt)

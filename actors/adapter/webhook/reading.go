@@ -18,7 +18,7 @@ type reading struct {
 
 // ignored returns the reading of an object whose type is unknown.
 func ignored(kind, reason string) reading {
-	return reading{Message: event.Message{Err: contract.ErrIgnored}, unknown: []string{unknownName("type ", kind)}, ignored: reason}
+	return reading{Err: contract.ErrIgnored, unknown: []string{unknownName("type ", kind)}, ignored: reason}
 }
 
 var identifier = regexp.MustCompile(`^[A-Za-z_][\w./:-]{0,63}$`)

@@ -25,7 +25,7 @@ import (
 )
 
 func init() {
-	contract.Register(&genericWebhook{Vendor: settings.Vendor{Description: describe(), Read: connect}})
+	contract.Register(&genericWebhook{Description: describe(), Read: connect})
 }
 
 // Values of the format setting.

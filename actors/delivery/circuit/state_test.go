@@ -24,7 +24,7 @@ func sender(i int) circuit.Sender {
 }
 
 func failure(class circuit.Class) circuit.Failure {
-	return circuit.Failure{Cause: circuit.Cause{Class: class, Reason: "550"}}
+	return circuit.Failure{Class: class, Reason: "550"}
 }
 
 func (a *account) fail(who circuit.Sender, f circuit.Failure) {

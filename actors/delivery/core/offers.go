@@ -138,7 +138,7 @@ func (o *Offers) linkTo(integration string) *link {
 	l := o.links[integration]
 	if l == nil {
 		l = &link{
-			Link:    Link{Integration: integration, Shard: o.shard, Epoch: o.epoch},
+			Integration: integration, Shard: o.shard, Epoch: o.epoch,
 			unacked: map[uint64]*event.Delivery{},
 			grants:  map[*event.Delivery]bool{},
 		}

@@ -60,7 +60,7 @@ func (c *Composer) write(ctx context.Context, a Attempt, source contentSource) (
 	own := *a.Delivery
 	own.Kind = origin.KindOf(a.Delivery)
 	own.Unencoded = false
-	m := &messageBuilder{Message: Message{Delivery: &own}, attempt: a, entry: entry}
+	m := &messageBuilder{Delivery: &own, attempt: a, entry: entry}
 	gather := c.gatherEvents
 	if origin.IsNotice(a.Delivery) {
 		gather = c.gatherNotices

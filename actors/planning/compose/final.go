@@ -15,7 +15,7 @@ import (
 func (c *Composer) WriteEvent(d *event.Delivery, ev *event.Event, match registry.Match) (err error) {
 	defer routing.Recovered(&err)
 	whole := &section{parts: []part{{event: ev, match: match}}}
-	return c.apply(&messageBuilder{Message: Message{Delivery: d}, attempt: Attempt{Delivery: d}, entry: match.Entry, sections: []*section{whole}})
+	return c.apply(&messageBuilder{Delivery: d, attempt: Attempt{Delivery: d}, entry: match.Entry, sections: []*section{whole}})
 }
 
 // WriteCorrection gives a correction its body, which is final because its event is not in the log. Only a private copy or a

@@ -291,7 +291,7 @@ func (tx *transaction) chooseMethod(methods []tracking.Method, wanted Correction
 		return tracking.Method{}, "", cmp.Or(invalid, refusef("previous: the participant has no such contact method with the address %q", wanted.Previous))
 	}
 	for _, account := range tx.usableAccounts() {
-		if m := (tracking.Method{Address: tracking.Address{Integration: account.ID}, Kind: account.Kind}); !misfit(m) {
+		if m := (tracking.Method{Integration: account.ID, Kind: account.Kind}); !misfit(m) {
 			return m, forms[account.ID], nil
 		}
 	}

@@ -37,15 +37,15 @@ func TestDetectorNamesTheLimit(t *testing.T) {
 		m    measurement
 		want alerts.Limit
 	}{
-		"busy, but in time":   {measurement{backlog: lagging(4 * time.Second), pressure: pressure{cpu: true}}, ""},
-		"CPU fills the slots": {measurement{backlog: long, pressure: pressure{cpu: true, slots: true}}, alerts.LimitCPU},
-		"brisk vendors":       {measurement{backlog: long, pressure: pressure{slots: true}}, alerts.LimitSlots},
-		"slow vendors":        {measurement{waits: waiting, pressure: pressure{slots: true}}, alerts.LimitSlots},
+		"busy, but in time":   {measurement{backlog: lagging(4 * time.Second), cpu: true}, ""},
+		"CPU fills the slots": {measurement{backlog: long, cpu: true, slots: true}, alerts.LimitCPU},
+		"brisk vendors":       {measurement{backlog: long, slots: true}, alerts.LimitSlots},
+		"slow vendors":        {measurement{waits: waiting, slots: true}, alerts.LimitSlots},
 		"idle node":           {measurement{backlog: long}, alerts.LimitLog},
-		"busy neighbor":       {measurement{backlog: long, pressure: pressure{otherNode: true}}, alerts.LimitOtherNode},
+		"busy neighbor":       {measurement{backlog: long, otherNode: true}, alerts.LimitOtherNode},
 		"one channel":         {measurement{backlog: flood}, alerts.LimitChannel},
-		"a few shards":        {measurement{backlog: flood, pressure: pressure{cpu: true, shared: true}}, alerts.LimitCPU},
-		"waiting publishers":  {measurement{publishWait: 2 * time.Second, pressure: pressure{cpu: true}}, alerts.LimitCPU},
+		"a few shards":        {measurement{backlog: flood, cpu: true, shared: true}, alerts.LimitCPU},
+		"waiting publishers":  {measurement{publishWait: 2 * time.Second, cpu: true}, alerts.LimitCPU},
 		"refused publishers":  {measurement{refusing: true}, alerts.LimitLog},
 	} {
 		if got := play(t, func(time.Duration) measurement { return c.m }); got != c.want {

@@ -69,7 +69,7 @@ func (s *shard) ensureChild(spec tree.Spec, id string, factory tree.Factory) *ch
 	if ch := children[id]; ch != nil {
 		return ch
 	}
-	ch := &child{Child: tree.Child{Spec: spec, ID: id}, last: s.cfg.Now()}
+	ch := &child{Spec: spec, ID: id, last: s.cfg.Now()}
 	ch.pid = s.ctx.Spawn(s.Runtime.Props(spec, s.Own.Shard, id, factory(s.Own, &ch.Child)))
 	children[id] = ch
 	s.byPID[ch.pid.Id] = ch

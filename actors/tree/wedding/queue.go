@@ -50,7 +50,7 @@ func (q *queue) ensureCheckpoint(now time.Time) {
 
 // ownRequest returns a request for whose reply no sender waits.
 func ownRequest(c keeper.Command) Request {
-	return Request{Request: keeper.Request{Command: c}, Reply: make(chan Reply, 1)}
+	return Request{Command: c, Reply: make(chan Reply, 1)}
 }
 
 // keeperState is the state of a wedding in memory.

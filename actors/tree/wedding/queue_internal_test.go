@@ -20,7 +20,7 @@ func (r fixedState) Calling() bool { return r.calling }
 func (r fixedState) Newest() int64 { return r.newest }
 
 func requestFor(cmd keeper.Command) Request {
-	return Request{Request: keeper.Request{Command: cmd}}
+	return Request{Command: cmd}
 }
 
 // timedQueue is a queue with a clock.

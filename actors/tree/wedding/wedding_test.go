@@ -50,7 +50,7 @@ func start(t *testing.T) (*treetest.Shard, *fakeKeeper) {
 
 func ask(ctx context.Context, shard *treetest.Shard) <-chan wedding.Reply {
 	reply := make(chan wedding.Reply, 1)
-	shard.Send(wedding.Request{Request: keeper.Request{Command: &keeper.Review{}}, Cancelled: ctx.Done(), Reply: reply})
+	shard.Send(wedding.Request{Command: &keeper.Review{}, Cancelled: ctx.Done(), Reply: reply})
 	return reply
 }
 

@@ -98,7 +98,7 @@ func (s *fixture) rows() []messaging.Row { return s.messenger().Table.Rows(s) }
 func (s *fixture) join(id, supplier string, kinds ...string) {
 	s.Join(id, supplier).Phone = "+49" + supplier
 	for _, kind := range kinds {
-		s.methods[id] = append(s.methods[id], tracking.Method{Address: tracking.Address{Integration: kind + supplier}, Kind: kind, AddressKind: contract.ReachByKind(kind).Address})
+		s.methods[id] = append(s.methods[id], tracking.Method{Integration: kind + supplier, Kind: kind, AddressKind: contract.ReachByKind(kind).Address})
 	}
 }
 

@@ -49,7 +49,7 @@ func (sc *Schedule) remove(unwanted func(*slot) bool) {
 
 // ceremony returns the item that a run sheet has unless it defines its own.
 func (*Schedule) ceremony() *slot {
-	return &slot{id: facts.Ceremony, Item: Item{Title: facts.Declared(facts.Start).Label["en"]}}
+	return &slot{id: facts.Ceremony, Title: facts.Declared(facts.Start).Label["en"]}
 }
 
 // withCeremony returns the schedule or, if it lacks the ceremony, another that has it.

@@ -220,7 +220,7 @@ func (sc *Schedule) pastEnd(s *slot) []ScheduleWarning {
 	if excess <= 0 || excess > time.Duration(s.late)*time.Minute {
 		return nil
 	}
-	return []ScheduleWarning{sc.noFit(s, &slot{Item: Item{Title: "the wedding’s end"}, minutes: sc.minutesOf(sc.end.Time)})}
+	return []ScheduleWarning{sc.noFit(s, &slot{Title: "the wedding’s end", minutes: sc.minutesOf(sc.end.Time)})}
 }
 
 func (sc *Schedule) overlap(s, other *slot, who *team.Participant) ScheduleWarning {

@@ -130,7 +130,7 @@ func (f *follower) take(c *jsclient.Consumer, m *nats.Msg) bool {
 		f.set.Logger.Error().Str("bucket", f.bucket).Str("key", key).Uint64("revision", revision).Msg("found a change that the watch had missed; applying it now")
 	}
 	f.change(stream.Change{
-		Value:   stream.Value{Key: key, Data: m.Data, Revision: revision},
+		Key: key, Data: m.Data, Revision: revision,
 		Deleted: isDeletion(m.Header),
 	})
 	return false

@@ -127,7 +127,7 @@ func (st *Store) swapRouted(ctx context.Context, key string, data []byte, revisi
 func (st *Store) readShardKey(ctx context.Context, shard int) (m shardOffset, revision uint64, err error) {
 	v, err := st.readRouted(ctx, strconv.Itoa(shard))
 	if err != nil || v.Seq == 0 {
-		return shardOffset{Mark: progress.Mark{Next: 1}}, 0, err
+		return shardOffset{Next: 1}, 0, err
 	}
 	m, err = Decode(v.Data)
 	return m, v.Seq, err

@@ -104,7 +104,7 @@ func (x *scheduledIndex) add(m *jetstream.RawStreamMsg, decode func([]byte) (*ev
 		if !ok || len(tokens) != Tokens {
 			return nil
 		}
-		e = &scheduledEntry{scheduledSubject: scheduledSubject{name: m.Subject, due: due}, integration: tokens[3]}
+		e = &scheduledEntry{name: m.Subject, due: due, integration: tokens[3]}
 		if d, err := decode(m.Data); err == nil { // the release reports and removes the others
 			e.first, d.Body, d.Contents = d, nil, nil
 		}

@@ -152,7 +152,7 @@ func newNode(cfg Config) *Node {
 	least := &level{}
 	least.set(cfg.Logging.Level)
 	return &Node{
-		cfg: cfg.withExternalRoles(), lifecycle: lifecycle{log: cfg.Logger.Hook(least).Sample(least)}, level: least,
+		cfg: cfg.withExternalRoles(), log: cfg.Logger.Hook(least).Sample(least), level: least,
 		Metrics: prometheus.NewRegistry(), stop: make(chan struct{}), done: make(chan struct{}),
 	}
 }

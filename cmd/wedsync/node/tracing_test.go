@@ -78,7 +78,7 @@ func TestTracingIsOffUnlessTheEnvironmentNamesACollector(t *testing.T) {
 		"OTEL_SERVICE_NAME=wedsync OTEL_EXPORTER_OTLP_METRICS_ENDPOINT=http://c:4318": false,
 	} {
 		values := map[string]string{}
-		for _, pair := range strings.Fields(set) {
+		for pair := range strings.FieldsSeq(set) {
 			name, value, _ := strings.Cut(pair, "=")
 			values[name] = value
 		}

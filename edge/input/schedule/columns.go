@@ -163,7 +163,7 @@ func byColumn(rows []table.Row) (all [][]table.Cell) {
 
 // readCells reads a row of a table. One whose time is empty has that of the row above, as under a merged cell.
 func (r *reader) readCells(row table.Row, cs columns) entry {
-	e, written := entry{Item: Item{Line: row.Line}}, ""
+	e, written := entry{Line: row.Line}, ""
 	for at, cell := range row.Cells[:min(len(row.Cells), len(cs))] {
 		text, ok := cell.Words(), true
 		switch cs[at] {

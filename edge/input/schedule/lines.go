@@ -25,7 +25,7 @@ const (
 
 // readLine reads a line such as "3:30pm Ceremony (45 min) - Officiant @ Chapel". The time may also come last.
 func (r *reader) readLine(line int, text string) entry {
-	e := entry{Item: Item{Line: line}}
+	e := entry{Line: line}
 	text, e.Duration = cutDuration(bullet.ReplaceAllString(text, ""))
 	if _, _, isRange := timeofday.ParseRange(unspaced.FindString(text)); !isRange { // "5:00-Tea", but not "9pm-midnight"
 		text = unspaced.ReplaceAllString(text, "$1 - $2")

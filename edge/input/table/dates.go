@@ -32,7 +32,7 @@ var months = func() map[string]time.Month {
 		"september sep sept septembre septiembre settembre set", "october oct okt oktober octobre octubre ottobre ott",
 		"november nov novembre noviembre", "december dec dez dezember decembre diciembre dicembre dic",
 	} {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			all[name] = time.Month(i + 1)
 		}
 	}

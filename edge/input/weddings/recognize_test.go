@@ -51,7 +51,7 @@ func outcome(t *weddings.Table, err error) string {
 	for _, r := range t.Rows {
 		changes := r.Changes()
 		line := r.ID
-		for _, name := range strings.Fields("couple start end place room address guestCount status advice") {
+		for name := range strings.FieldsSeq("couple start end place room address guestCount status advice") {
 			if changes[name] != nil {
 				line += " | " + strings.ReplaceAll(strings.Trim(string(changes[name]), `"`), `\u0026`, "&")
 			}

@@ -106,7 +106,7 @@ func (r *reader) weddingOf(row *record) (w *wedding, first bool) {
 	if w != nil {
 		return w, false
 	}
-	w = &wedding{Row: Row{Line: row.Line}, day: day, rows: []Row{{Line: row.Line, Facts: Facts{Couple: couple}}}}
+	w = &wedding{Line: row.Line, day: day, rows: []Row{{Line: row.Line, Facts: Facts{Couple: couple}}}}
 	w.stored = row.isStored()
 	r.weddings = append(r.weddings, w)
 	r.byKey[idKey] = w

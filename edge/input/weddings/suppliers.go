@@ -112,7 +112,7 @@ func (r *record) personIn(p *party) string {
 
 // readSupplier returns a party's supplier, and reports whether the row has one.
 func (r *record) readSupplier(p *party, role string) (candidate, bool) {
-	s := candidate{Supplier: Supplier{Role: role}, id: cmp.Or(p.name, p.email).id, line: r.Line}
+	s := candidate{Role: role, id: cmp.Or(p.name, p.email).id, line: r.Line}
 	cell := cmp.Or(r.at(p.company), r.personIn(p))
 	var remarks []string
 	switch {

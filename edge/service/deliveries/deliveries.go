@@ -82,7 +82,7 @@ func (svc *Service) getDelivery(ctx context.Context, in *Ref) (*Traced, error) {
 		return nil, err
 	}
 	out := Traced{ID: in.ID}
-	if out.Ends, _, err = s.Deliveries(ctx, analytics.DeliveryQuery{ID: in.ID, Page: analytics.Page{Limit: analytics.MaxFound}}); err != nil {
+	if out.Ends, _, err = s.Deliveries(ctx, analytics.DeliveryQuery{ID: in.ID, Limit: analytics.MaxFound}); err != nil {
 		return nil, op.AnalyticsFailed(err)
 	}
 	if out.Attempts, err = s.Attempts(ctx, in.ID); err != nil {

@@ -152,7 +152,7 @@ func (svc *Service) recall(ctx context.Context, d *status.Progress) {
 	if s == nil {
 		return
 	}
-	rows, _, err := s.Deliveries(ctx, analytics.DeliveryQuery{ID: d.ID, Page: analytics.Page{Limit: 1}})
+	rows, _, err := s.Deliveries(ctx, analytics.DeliveryQuery{ID: d.ID, Limit: 1})
 	if err != nil || len(rows) == 0 {
 		return // the outcome stays unknown
 	}

@@ -85,7 +85,7 @@ func TestRateAndRecovery(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				l := &ledger{}
-				r := &run{Plan: Plan{Capacity: 10, Lasts: 4 * time.Second, RecoverWithin: time.Minute}, g: &Generator{}, ledger: l, begun: time.Now()}
+				r := &run{Capacity: 10, Lasts: 4 * time.Second, RecoverWithin: time.Minute, g: &Generator{}, ledger: l, begun: time.Now()}
 				r.Progress = func(s Sample) {
 					offered := 5
 					if s.At < 4 {

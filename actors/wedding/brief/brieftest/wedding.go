@@ -41,7 +41,7 @@ var _ brief.Identity = (*Wedding)(nil)
 
 // New returns a wedding without facts and participants.
 func New(now time.Time) *Wedding {
-	return &Wedding{Log: factstest.Log{Now: now}, Facts: facts.Set{}}
+	return &Wedding{Now: now, Facts: facts.Set{}}
 }
 
 // NewPlanned returns a wedding in Berlin with the participants "florist" and "dj", and the given items.

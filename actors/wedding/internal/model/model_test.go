@@ -183,7 +183,7 @@ func newModel(seed uint64, trace *strings.Builder) *model {
 	for _, name := range []string{"florist", "band", "baker"}[:pick(m, 1, 1, 1, 2, 2, 3)] {
 		s := &supplier{name: name, key: "supplierId=" + name, channel: "supplier:dashboard:" + name, owner: facts.Owner{"supplierId": name}}
 		for _, kind := range pick(m, []string{"email"}, []string{"email"}, []string{"email", "sms"}, []string{"email", "sms"}, []string{"email", "system"}, []string{"email", "system"}, []string{"system"}, nil) {
-			in := &inbox{Method: tracking.Method{Kind: kind, AddressKind: contract.ReachByKind(kind).Address, Name: name + "-" + kind}, supplier: s}
+			in := &inbox{Kind: kind, AddressKind: contract.ReachByKind(kind).Address, Name: name + "-" + kind, supplier: s}
 			in.Integration, in.blocks = in.Name, pick(m, "", "", "", "", event.TypeGuestCountChanged, event.TypeTimelineUpdated)
 			if in.personal() {
 				in.Contact = name + "@example.org"

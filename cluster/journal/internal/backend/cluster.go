@@ -58,7 +58,7 @@ func NewCluster(s Settings, cfg ClusterConfig) *Cluster {
 	if cfg.Network.TLS != nil {
 		s.Dialer.Options = []nats.Option{nats.Secure(cfg.Network.TLS)}
 	}
-	return &Cluster{embedded: embedded{base: base{Settings: s}}, cfg: cfg}
+	return &Cluster{Settings: s, cfg: cfg}
 }
 
 // Connect implements Backend. A damaged core node waits until it can copy the log from the others, and sets its own files aside.

@@ -35,7 +35,7 @@ type External struct {
 // NewExternal returns the backend for the servers in a comma-separated list of URLs.
 func NewExternal(s Settings, urls string, options []nats.Option) *External {
 	s.Dialer = natsconn.Dialer{Node: s.Node, Logger: s.Logger, URLs: shuffleURLs(urls), Options: options}
-	return &External{base: base{Settings: s}}
+	return &External{Settings: s}
 }
 
 // Connect implements Backend.

@@ -33,7 +33,7 @@ type Single struct {
 
 // NewSingle returns the backend of a single node. Run starts the syncer.
 func NewSingle(s Settings, syncer *durability.Syncer) *Single {
-	return &Single{embedded{base: base{Settings: s}}, syncer}
+	return &Single{embedded{Settings: s}, syncer}
 }
 
 // Connect implements Backend. It fails if the files are damaged.

@@ -40,7 +40,7 @@ func TestLimits(t *testing.T) {
 		"a tier counts once":    {tiered("R3", tier(20, 2, 0, 0)), 1, "[]"},
 		"a tier is too small":   {tiered("R3", tier(19, 2, 0, 0)), 1, "raise max_file to 20MB"},
 		"the tier is missing":   {tiered("R1", tier(-1, -1, 2, 20)), 1, "no storage in tier R3"},
-		"a stream is too large": {jetstream.AccountInfo{Tier: jetstream.Tier{Limits: jetstream.AccountLimits{MaxStore: -1, StoreMaxStreamBytes: mib}}}, 0, "EV needs 10 MiB"},
+		"a stream is too large": {jetstream.AccountInfo{Limits: jetstream.AccountLimits{MaxStore: -1, StoreMaxStreamBytes: mib}}, 0, "EV needs 10 MiB"},
 	} {
 		problems := natscheck.Limits(&c.account, streams(c.have))
 		if got := fmt.Sprint(problems); len(problems) > 1 || !strings.Contains(got, c.want) {

@@ -162,7 +162,7 @@ func (f mappingFlags) change(m *event.Mapping) {
 func (f mappingFlags) changed(ctx context.Context, node *cli.Client, id string) (listedMapping, error) {
 	m, _, err := cli.Decode[listedMapping](node.Response(node.Raw.GetMapping(ctx, id, nil)))
 	if missing, ok := errors.AsType[*cli.ProblemError](err); ok && missing.Code == "mapping_unknown" {
-		m, err = listedMapping{Mapping: event.Mapping{ID: id}}, nil
+		m, err = listedMapping{ID: id}, nil
 	}
 	f.change(&m.Mapping)
 	return m, err

@@ -128,7 +128,7 @@ func (h *Handler) deadLetter(v *site.Visit, seq uint64) (_ site.Screen, err erro
 
 // previewIncoming shows what a kept webhook would publish with an expression, or with the current settings if that is empty.
 func previewIncoming(v *site.Visit, seq uint64, expression string) (templ.Component, error) {
-	p, err := v.Deliveries.Preview(v.Context(), deliveries.PreviewDeadInput{DeadRef: deliveries.DeadRef{Seq: seq}, Body: deliveries.TriedSettings{Incoming: expression}})
+	p, err := v.Deliveries.Preview(v.Context(), deliveries.PreviewDeadInput{Seq: seq, Body: deliveries.TriedSettings{Incoming: expression}})
 	if failed := problem.Of(err); failed.Code == problem.FieldInvalid {
 		p.Problems, err = []string{failed.Detail}, nil
 	}

@@ -177,7 +177,7 @@ func (x *deliveriesView) find(h *Handler, v *site.Visit) (err error) {
 	}
 	waiting := deliveries.WaitingFilter{
 		Wedding: s.WeddingID, Integration: s.Integration, Vendor: s.Vendor, EventID: s.EventID, EventType: s.EventType, Channel: s.Channel,
-		Paging: op.Paging{Since: s.Since},
+		Since: s.Since,
 	}
 	pending, err := x.findPending(v, waiting)
 	if err != nil {

@@ -12,7 +12,6 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
-	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
 	"github.com/wedsync/wedsync/edge/service/integrations"
@@ -135,7 +134,7 @@ func (x *integrationView) activity(h *Handler, v *site.Visit, live []site.Part) 
 		return nil, err
 	}
 	var err error
-	x.last, _, err = h.finishedDeliveries(v, deliveries.Filter{Integration: x.ID, Paging: op.Paging{Limit: shownDeliveries}})
+	x.last, _, err = h.finishedDeliveries(v, deliveries.Filter{Integration: x.ID, Limit: shownDeliveries})
 	x.unknown, err = inlineError(err)
 	if x.hasChart() {
 		live = append(live, site.Part{ID: "latency", Body: latencyPart(x)})

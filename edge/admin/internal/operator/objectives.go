@@ -214,7 +214,7 @@ func (o *objectives) series(v *site.Visit) (s analytics.SLOSeries, err error) {
 		return v.Reports.Series(v.Context(), reports.SeriesInput{SLOFilter: o.sought(), Key: o.key})
 	}
 	for span := o.span; ; {
-		if s, err = v.Reports.Series(v.Context(), reports.SeriesInput{SLOFilter: reports.SLOFilter{By: string(o.by), Since: span.String()}, Key: o.key}); err != nil || len(s.Points) == 0 {
+		if s, err = v.Reports.Series(v.Context(), reports.SeriesInput{By: string(o.by), Since: span.String(), Key: o.key}); err != nil || len(s.Points) == 0 {
 			return s, err
 		}
 		age := s.Now.Sub(s.Points[0].At)

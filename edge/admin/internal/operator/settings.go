@@ -34,7 +34,7 @@ func pathIntegration(v *site.Visit) (*integrationView, error) {
 		return nil, err
 	}
 	d, err := site.DescribeVendor(in.Vendor)
-	return &integrationView{Member: site.Member{Integration: in}, vendor: d, now: v.Now(), tab: v.Query("tab"), couple: v.Couple}, err
+	return &integrationView{Integration: in, vendor: d, now: v.Now(), tab: v.Query("tab"), couple: v.Couple}, err
 }
 
 // checkSettings validates the form and shows each error next to its field.

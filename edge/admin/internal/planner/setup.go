@@ -73,7 +73,7 @@ func readSetup(v *site.Visit) (*setupView, error) {
 	setup, err := v.Settings.Get(v.Context(), op.None{})
 	x := &setupView{Setup: setup, agency: v.Caller().Agency() != ""}
 	for _, kind := range accountForms {
-		a := &account{Integration: integrations.Integration{ID: "agency-" + kind.vendor, Name: "Your " + kind.label + " account", Vendor: kind.vendor}, label: kind.label}
+		a := &account{ID: "agency-" + kind.vendor, Name: "Your " + kind.label + " account", Vendor: kind.vendor, label: kind.label}
 		if at := slices.IndexFunc(setup.Accounts, func(id string) bool { return v.Directory.AccountVendor(id) == kind.vendor }); at >= 0 {
 			a.ID, a.listed = setup.Accounts[at], true
 		}

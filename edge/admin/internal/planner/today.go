@@ -32,7 +32,7 @@ func (*Handler) runLate(v *site.Visit, x *weddingView) (templ.Component, error) 
 		delay.From = cmp.Or(v.PostFormValue("from"), x.probablyLate(v.Now()))
 		delay.KeepCeremony = delay.From != facts.Ceremony
 	}
-	sheet, err := v.RunSheets.PutDelay(v.Context(), runsheets.DelayInput{ScheduleEdit: runsheets.ScheduleEdit{ID: x.ID}, Body: delay})
+	sheet, err := v.RunSheets.PutDelay(v.Context(), runsheets.DelayInput{ID: x.ID, Body: delay})
 	if err != nil {
 		if p := problem.Of(err); len(p.Errors) > 0 && slices.Contains(delayChoices, minutes) {
 			return nil, problem.New(p.Code, "this delay cannot move anything, because the item is gone or the ceremony would pass midnight. Change the times under Edit.")
@@ -72,7 +72,7 @@ func (x *weddingView) underWay(now time.Time) bool {
 func (x *weddingView) mayBeLate(now time.Time) []runsheet.ScheduledItem {
 	items := slices.Clone(x.RunSheet.Items)
 	if !slices.ContainsFunc(items, func(item runsheet.ScheduledItem) bool { return item.ID == facts.Ceremony }) {
-		items = append(items, runsheet.ScheduledItem{ID: facts.Ceremony, Item: runsheet.Item{Title: factLabel(facts.Start)}, Start: x.Start})
+		items = append(items, runsheet.ScheduledItem{ID: facts.Ceremony, Title: factLabel(facts.Start), Start: x.Start})
 	}
 	slices.SortStableFunc(items, func(a, b runsheet.ScheduledItem) int { return momentOf(a.Start).Compare(momentOf(b.Start).Time) })
 	return slices.DeleteFunc(items, func(item runsheet.ScheduledItem) bool { return now.Sub(momentOf(item.Start).Time) >= longestDelay })
