@@ -530,6 +530,9 @@ linters:
       # The helpers of tests use only their own files.
       - path: ^actors/adapter/internal/adaptertest/
         linters: [errcheck, gosec]
+      # Stored weddings and the messages between nodes are in the S2 format.
+      - linters: [staticcheck]
+        text: s2\.Encode is deprecated
       # These methods implement Command.
       - path: ^actors/keeper/
         linters: [unparam]

@@ -13,7 +13,7 @@ func (ev *Event) Submission() string {
 	if ev.Intent != nil && ev.Intent.Submission != "" {
 		return ev.Intent.Submission
 	}
-	payload := jsontext.Value(ev.Payload).Clone()
+	payload := ev.Payload.Clone()
 	_ = payload.Format(jsontext.ReorderRawObjects(true)) // after an error, the bytes are unchanged
 	sum := sha256.Sum256(append([]byte(ev.Type+"\x00"+ev.WeddingID+"\x00"), payload...))
 	return base64.RawURLEncoding.EncodeToString(sum[:12])

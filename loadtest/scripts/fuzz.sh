@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs each fuzz target up to the limit $1, such as 20000x or 1m. The other arguments are packages.
-# Prefer a number of inputs: Go 1.26 sometimes reports the end of a duration as a failure.
+# Prefer a number of inputs: Go has sometimes reported the end of a duration as a failure.
 set -euo pipefail
 limit=$1
 shift

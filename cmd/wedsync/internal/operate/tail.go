@@ -3,7 +3,6 @@ package operate
 import (
 	"context"
 	"encoding/json"
-	"encoding/json/jsontext"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -160,10 +159,9 @@ func (t *tail) print(p wsclient.Publication) {
 	} else if ev, bad := p.Event(); bad != nil {
 		err = bad
 	} else {
-		payload := jsontext.Value(ev.Payload)
-		_ = payload.Format() // writes < for \u003c
+		_ = ev.Payload.Format() // writes < for \u003c
 		_, err = fmt.Fprintf(t.p.Out, "%s  %d  %s  %s  %s  %s\n",
-			ev.AcceptedAt.Local().Format("15:04:05.000"), p.Offset, ev.Channel, ev.Type, ev.Source, cli.Plain(string(payload)))
+			ev.AcceptedAt.Local().Format("15:04:05.000"), p.Offset, ev.Channel, ev.Type, ev.Source, cli.Plain(string(ev.Payload)))
 	}
 	switch {
 	case err != nil:
