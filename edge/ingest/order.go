@@ -2,6 +2,8 @@ package ingest
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -32,8 +34,12 @@ type channelCopy struct {
 }
 
 // linkedGroups partitions the copies so that each channel and each broadcast is in one group. The groups keep the
-// order of the copies, so a broadcast's copies stay adjacent.
+// order of the copies, so a broadcast's copies stay adjacent. If there is a booking, all are one group, because it decides
+// whom the later events reach.
 func linkedGroups(copies []channelCopy) map[int][]channelCopy {
+	if slices.ContainsFunc(copies, func(c channelCopy) bool { return strings.HasPrefix(c.ev.Type, "booking.") }) {
+		return map[int][]channelCopy{0: copies}
+	}
 	parent := make([]int, len(copies)) // a union-find forest
 	root := func(i int) int {
 		for parent[i] != i {

@@ -53,6 +53,23 @@ func TestConcurrentBroadcastsHaveOneOrder(t *testing.T) {
 	}
 }
 
+func TestABatchWithABookingKeepsItsOrderAcrossChannels(t *testing.T) {
+	t.Parallel()
+	in := newIngest(t, ingest.Config{Log: openJournal(t)})
+	var all []ingest.Broadcast
+	for i := range 40 {
+		all = append(all, broadcast(fmt.Sprint("e", i), fmt.Sprint("a:", i)))
+	}
+	all[20].Type = "booking.confirmed"
+	var last uint64
+	for i, o := range in.PublishAll(t.Context(), all) {
+		if o.Refused != nil || o.Receipts[0].Seq <= last {
+			t.Fatalf("event %d follows sequence %d: %+v", i, last, o)
+		}
+		last = o.Receipts[0].Seq
+	}
+}
+
 // orderedLog records the size of each AppendAll, and rejects the event "huge".
 type orderedLog struct {
 	memoryLog
