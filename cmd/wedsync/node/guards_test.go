@@ -54,7 +54,8 @@ func TestGuardsIgnoreTheSpellingOfAField(t *testing.T) {
 	}
 
 	const preview = `{%s,"mapping":{"id":"m","pattern":"a:*","fields":{"a":"1","A":"2"},"targets":[{"integration":"archive"%s}]}}`
-	product.wantError("LAST: is given twice", "POST /api/mappings/preview", preview, `"last":1,"LAST":5000`, "")
+	product.wantError("<= 1000", "POST /api/mappings/preview", preview, `"last":1,"LAST":5000`, "")
+	product.wantError("LAST: is given twice", "POST /api/mappings/preview", preview, `"last":1,"LAST":500`, "")
 	product.wantError("last: is given twice", "POST /api/mappings/preview", preview, `"last":5000,"last":null`, "")
 	product.wantError("Integration: is given twice", "POST /api/mappings/preview", preview, `"last":1`, `,"Integration":"hers"`)
 	product.call("POST /api/mappings/preview", preview, `"Last":1`, "")
