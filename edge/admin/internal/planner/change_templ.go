@@ -25,7 +25,7 @@ func previewsAgain(c *change) templ.Attributes {
 	}
 	return templ.Attributes{
 		"hx-post": site.WeddingURL(c.x.ID) + "/preview", "hx-target": "#told", "hx-select": "#told", "hx-select-oob": strings.Join(others, ","),
-		"hx-swap": "outerHTML", "hx-sync": "this:replace", "data-stay": true,
+		"hx-swap": "outerHTML", "hx-sync": "closest dialog:replace", "data-stay": true,
 	}
 }
 
