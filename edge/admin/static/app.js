@@ -29,7 +29,8 @@
   }
 
   // ---- morphing: it must not close dialogs and details, or undo a choice that is being made ----
-  htmx.config.morphIgnore.push('open');
+  // An element without children is one that the morph has just created.
+  htmx.registerExtension('keep-open', { htmx_before_morph_attr: (el, { attrName }) => attrName !== 'open' || !el.hasChildNodes() });
   htmx.config.morphSkip = 'dialog[open] :is(input:not([type="hidden"]), select, textarea), .late select:focus, [data-chosen]';
   // The item that the planner has chosen as late stays chosen until the delay is set.
   document.addEventListener('change', (e) => { if (e.target.matches('.late select')) e.target.dataset.chosen = ''; });
