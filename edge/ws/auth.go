@@ -192,12 +192,13 @@ func (a *authority) keysFor(ctx context.Context) jwt.Keyfunc {
 // read verifies a token and decodes its claims, which embed registered. It returns errTokenExpired if the token has
 // expired, and a descriptive error if it is invalid.
 func (a *authority) read(ctx context.Context, token string, into jwt.Claims, registered *jwt.RegisteredClaims) error {
+	token = strings.TrimSpace(token) // it may come from a file
 	if token == "" {
 		return errors.New("no token was sent")
 	}
 	ctx, cancel := context.WithTimeout(ctx, jwksTimeout)
 	defer cancel()
-	parsed, err := a.parser.ParseWithClaims(strings.TrimSpace(token), into, a.keysFor(ctx)) // it may come from a file
+	parsed, err := a.parser.ParseWithClaims(token, into, a.keysFor(ctx))
 	if errors.Is(err, jwt.ErrTokenNotValidYet) {
 		parsed, err = a.early.ParseWithClaims(token, into, a.keysFor(ctx))
 	}

@@ -92,8 +92,6 @@ func TestInvalidTokenReasonIsLogged(t *testing.T) {
 	}
 }
 
-// An expired token gets an error reply instead of a close code, so that the SDK reconnects with a new token.
-// Commands after the connect command are ignored.
 func TestTokenMayEndWithALineBreak(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -105,6 +103,8 @@ func TestTokenMayEndWithALineBreak(t *testing.T) {
 	})
 }
 
+// An expired token gets an error reply instead of a close code, so that the SDK reconnects with a new token.
+// Commands after the connect command are ignored.
 func TestExpiredTokenAtConnect(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
