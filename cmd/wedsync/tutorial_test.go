@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -17,35 +18,71 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// TestDocumentsAsWritten pastes each tutorial into one shell, and compares the output with the page. It changes only the
-// ports, and adds no waits or retries.
+// TestDocumentsAsWritten pastes the sh blocks of each hand-written page into one shell, and compares the output with the page's
+// text blocks. It changes only the ports, and adds no waits or retries. To run one page, use -run TestDocumentsAsWritten/start/tutorial.
 func TestDocumentsAsWritten(t *testing.T) {
 	t.Parallel()
-	for name, page := range map[string]struct {
-		path  string
-		needs []testkit.Part
-	}{
-		"tutorial": {"../../docs/start/tutorial.md", []testkit.Part{"curl", testkit.ClickHouse}},
-		"api":      {"../../docs/build/api.md", []testkit.Part{"curl", "openssl", testkit.ClickHouse}},
-		"channels": {"../../docs/build/channels.md", []testkit.Part{testkit.NodeJS}},
-		"connect":  {"../../docs/integrate/connect.md", []testkit.Part{"curl"}},
-	} {
-		t.Run(name, func(t *testing.T) {
+	const docs = "../../docs/"
+	pages, err := filepath.Glob(docs + "*/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := 0
+	for _, path := range append(pages, docs+"README.md") {
+		commands := readDocCommands(t, path)
+		if len(commands) == 0 {
+			continue
+		}
+		found++
+		t.Run(strings.TrimSuffix(strings.TrimPrefix(path, docs), ".md"), func(t *testing.T) {
 			t.Parallel()
-			testkit.Integration(t)
-			testkit.Need(t, page.needs...)
-			commands := readDocCommands(t, page.path)
-			if len(commands) < 7 {
-				t.Fatalf("found only %d commands in the page", len(commands))
-			}
-			s := newShell(t)
-			s.installLibrary()
-			for i, got := range s.paste(commands) {
-				if c := commands[i]; !c.pattern().MatchString(normalizeSpace(got)) {
-					t.Errorf("line %d:\n%s\nprinted\n%s\nwant\n%s", c.line, c.command, got, strings.Join(c.output, "\n"))
-				}
-			}
+			checkDocCommands(t, commands)
 		})
+	}
+	if found == 0 {
+		t.Errorf("none of %d pages has an sh block", len(pages))
+	}
+}
+
+// partsOfCommands says how to recognize the commands that need more than wedsync and bash.
+var partsOfCommands = map[testkit.Part]*regexp.Regexp{
+	"curl":             regexp.MustCompile(`\bcurl `),
+	"jq":               regexp.MustCompile(`\bjq `),
+	"openssl":          regexp.MustCompile(`\bopenssl `),
+	testkit.NodeJS:     regexp.MustCompile(`(?m)(^|[|;&(] *)node `),
+	testkit.ClickHouse: regexp.MustCompile(`(?i)clickhouse|(wedsync |/api/)(slo|analytics|load|audit|erase|export-data|deliveries list)\b`),
+}
+
+// leavesTheShell matches the programs that need the repository, or would change the machine on which the test runs.
+var leavesTheShell = regexp.MustCompile(`(?m)(?:^|[|;&(] *)(sudo|systemctl|apt|apt-get|dpkg|docker|helm|kubectl|ssh|scp|make|go|npm) `)
+
+// checkDocCommands runs a page's commands, and compares their output. Nodes start ClickHouse only if a command needs or mentions it.
+func checkDocCommands(t *testing.T, commands []docCommand) {
+	t.Helper()
+	testkit.Integration(t)
+	var needs []testkit.Part
+	for part, use := range partsOfCommands {
+		if slices.ContainsFunc(commands, func(c docCommand) bool { return use.MatchString(c.command) }) {
+			needs = append(needs, part)
+		}
+	}
+	for _, c := range commands {
+		if m := leavesTheShell.FindStringSubmatch(c.command); m != nil {
+			t.Fatalf("line %d: this test cannot run %s; use a console block", c.line, m[1])
+		}
+	}
+	testkit.Need(t, needs...)
+
+	s := newShell(t)
+	s.installLibrary()
+	if !slices.Contains(needs, testkit.ClickHouse) {
+		t.Log("ClickHouse is off, because no command matches", partsOfCommands[testkit.ClickHouse])
+		s.environ = append(s.environ, "WEDSYNC_CLICKHOUSE_DSN=off")
+	}
+	for i, got := range s.paste(commands) {
+		if c := commands[i]; !c.pattern().MatchString(normalizeSpace(got)) {
+			t.Errorf("line %d:\n%s\nprinted\n%s\nwant\n%s", c.line, c.command, got, strings.Join(c.output, "\n"))
+		}
 	}
 }
 
@@ -107,12 +144,16 @@ type docCommand struct {
 	output  []string
 }
 
-// readDocCommands returns the commands in a page. An sh block is one command, and a following text block is its output.
+// readDocCommands returns the commands in a page, unless it is generated. An sh block is one command, and a following text block is
+// its output.
 func readDocCommands(t *testing.T, path string) []docCommand {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if strings.HasPrefix(string(text), "<!-- Code generated") {
+		return nil
 	}
 	var all []docCommand
 	language := ""
@@ -125,7 +166,7 @@ func readDocCommands(t *testing.T, path string) []docCommand {
 			}
 		case language == "sh":
 			all[len(all)-1].command += line + "\n"
-		case language == "text":
+		case language == "text" && len(all) > 0:
 			all[len(all)-1].output = append(all[len(all)-1].output, line)
 		}
 	}
