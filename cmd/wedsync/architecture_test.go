@@ -65,7 +65,7 @@ var (
 // TestDocumentLinksResolve checks that every relative link in the docs points to an existing file and heading.
 func TestDocumentLinksResolve(t *testing.T) {
 	t.Parallel()
-	for _, pattern := range []string{"../../*.md", "../../docs/*.md", "../../docs/*/*.md"} {
+	for _, pattern := range []string{"../../*.md", "../../docs/*.md", "../../docs/*/*.md", "../../edge/client/js/*.md"} {
 		pages, err := filepath.Glob(pattern)
 		if err != nil || len(pages) == 0 {
 			t.Fatalf("no pages match %s: %v", pattern, err)
