@@ -1,4 +1,4 @@
-// Runs the getState example of docs/build/clients.md against the API at API_URL and the WebSocket endpoint at WS_URL. It writes
+// Runs the getState example of edge/client/js/README.md against the API at API_URL and the WebSocket endpoint at WS_URL. It writes
 // events to stdout as JSON lines. Reading the database takes until a line arrives on stdin.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { Wedsync } from '../../edge/client/js/index.js';
 
 const say = (event, fields) => process.stdout.write(JSON.stringify({ event, ...fields }) + '\n');
 const lines = createInterface({ input: process.stdin }).on('close', () => process.exit(0));
-const doc = readFileSync(new URL('../../docs/build/clients.md', import.meta.url), 'utf8');
+const doc = readFileSync(new URL('../../edge/client/js/README.md', import.meta.url), 'utf8');
 const [, example] = doc.match(/## Load state without a gap.*?```js\n(.*?)```/s);
 
 const scope = {
