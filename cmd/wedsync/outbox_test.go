@@ -285,7 +285,7 @@ func TestOutboxAndClaimSettingsAreChecked(t *testing.T) {
 func TestSupabaseGuideConfiguresANode(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "wedsync.yaml")
-	if err := os.WriteFile(path, []byte(readDocument(t, "build/supabase.md").blocks["yaml"][0]), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(readDocument(t, "build/clients.md").blocks["yaml"][0]), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	c, err := node.ReadConfig(path, nil, nil)

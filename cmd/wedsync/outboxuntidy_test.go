@@ -53,7 +53,7 @@ func TestOutboxAppliesTheValidFieldsOfARow(t *testing.T) {
 func TestOutboxKeepsASupplierUntilHerLastBookingEnds(t *testing.T) {
 	t.Parallel()
 	p := startMirroredProduct(t)
-	p.commit(`ALTER TABLE bookings ADD status text DEFAULT 'booked';` + readDocument(t, "build/outbox.md").blocks["pgsql"][0] + `
+	p.commit(`ALTER TABLE bookings ADD status text DEFAULT 'booked';` + readDocument(t, "build/database.md").blocks["pgsql"][0] + `
 		CREATE OR REPLACE TRIGGER wedsync AFTER INSERT OR UPDATE OR DELETE ON bookings FOR EACH ROW
 		EXECUTE FUNCTION wedsync.mirror('participant', '{"wedding": "wedding_id", "id": "booked_supplier", "role": "role"}');` + threeSuppliers + juneWedding)
 	p.wantMails(map[string]string{"rosa": "Zoë & Ben", "theo": "Zoë & Ben"})

@@ -99,10 +99,10 @@ func startOutbox(tb testing.TB) *postgres {
 	return p
 }
 
-// outboxManual returns the SQL examples of docs/build/outbox.md.
+// outboxManual returns the SQL examples of docs/build/database.md.
 func outboxManual(tb testing.TB) (blocks []string) {
 	tb.Helper()
-	page, err := os.ReadFile("../../docs/build/outbox.md")
+	page, err := os.ReadFile("../../docs/build/database.md")
 	if err != nil {
 		tb.Fatal(err)
 	}

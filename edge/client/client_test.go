@@ -92,7 +92,7 @@ func TestLifetimeWithoutUnitIsRejected(t *testing.T) {
 	}
 }
 
-// docs/build/libraries.md promises that a copy of the package builds in a module for Go 1.24 without requirements.
+// docs/build/api.md promises that a copy of the package builds in a module for Go 1.24 without requirements.
 func TestCopyBuildsAlone(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)

@@ -35,5 +35,9 @@
 // hangs holds no locks. The caller elects one reader with a lease. If two readers overlap during a takeover, both
 // publish the claimed rows in the same order, and the log discards the duplicates.
 //
+// A row can still take effect twice if the database is restored, or fails over to a replica that lacks its deletion. An event is
+// repeated, with its ID, if it has left the log before a crashed reader returns, or if a reader was frozen for longer than the log
+// remembers IDs. A change that is repeated after a crash can undo what a planner has changed in the same fields meanwhile.
+//
 // The package starts no goroutine.
 package outbox

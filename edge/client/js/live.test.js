@@ -135,7 +135,7 @@ test('a number keeps its couple after a reconnect', async (t) => {
 const readManual = (page) => readFile(new URL(`../../../docs/${page}`, import.meta.url), 'utf8')
 
 test("the manual's tokens open every list", async (t) => {
-  for (const page of ['build/clients.md', 'build/weddings.md', 'build/agencies.md', 'build/supabase.md', 'example/server.js']) {
+  for (const page of ['build/clients.md', 'build/agencies.md', 'example/server.js']) {
     const [, patterns] = (await readManual(page)).match(/channels"?(?::| =) (\[['"]wedsync:.*?\])/)
     const claims = { sub: 'u4', channels: JSON.parse(patterns.replaceAll("'", '"')), weddingViewer: { owner: { coupleId: 'solo' } } }
     const client = connectWith(t, () => clientToken(tokenKey, claims))
@@ -146,7 +146,7 @@ test("the manual's tokens open every list", async (t) => {
   }
 })
 
-test("the manual's page outlasts a 502, and shows which weddings are off", async (t) => {
+test("the manual's getToken outlasts a 502, and the list shows which weddings are off", async (t) => {
   const start = `${year}-07-03`
   for (const [id, change] of Object.entries({ m1: { guestCount: 9 }, m2: { status: 'cancelled' }, m3: { start: null } })) {
     await wedsync.patchWedding(id, { couple: id, start })
@@ -155,17 +155,11 @@ test("the manual's page outlasts a 502, and shows which weddings are off", async
   }
   const token = await clientToken(tokenKey, { sub: 'u5', channels: ['wedsync:**'], weddingViewer: { owner: { supplierId: '42' } } })
   const responses = [new Response('Bad Gateway', { status: 502 }), new Response(token)]
-  const [, script] = (await readManual('build/clients.md')).match(/from '\/live.js'(.*?)<\/script>/s)
-  const text = await new Promise((resolve) => {
-    const page = {
-      Centrifuge: function (_, { getToken }) { return connectWith(t, getToken) },
-      document: { querySelector: () => ({ set textContent(shown) { resolve(shown) } }) },
-      fetch: async () => responses.shift(),
-      liveWeddings,
-    }
-    new Function(...Object.keys(page), script)(...Object.values(page))
-  })
-  assert.equal(text, `live\nm1: ${start}\nm2: Cancelled\nm3: Postponed`)
+  const [script] = (await readManual('build/clients.md')).match(/async function getToken.*?^}/ms)
+  const getToken = new Function('fetch', `return ${script}`)(async () => responses.shift())
+  const { value } = await until(liveWeddings(connectWith(t, getToken), { upcoming: true }), ({ status }) => status === 'live')
+  const rows = value.items.map((w) => [w.couple, w.status, w.postponed ? 'postponed' : w.start])
+  assert.deepEqual(rows, [['m1', 'planned', start], ['m2', 'cancelled', start], ['m3', 'planned', 'postponed']])
 })
 
 test('mistakes are reported', async (t) => {

@@ -1,13 +1,10 @@
 // A Go test in cmd/wedsync runs this file against the node at WEDSYNC_URL.
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { EventEmitter, on } from 'node:events'
 import { test } from 'node:test'
-import { pathToFileURL } from 'node:url'
-import { Problem, StaleVersion, Wedsync } from './index.js'
+import { clientToken, Problem, StaleVersion, Wedsync } from './index.js'
+import { liveWeddings } from './live.js'
 
 const { WEDSYNC_URL: url, WEDSYNC_KEY: key, WEDSYNC_TOKEN_KEY: tokenKey } = process.env
 const wedsync = new Wedsync({ url, key })
@@ -71,34 +68,33 @@ test('manages contacts', async () => {
   await assert.rejects(wedsync.contact(created.id), { code: 'contact_unknown' })
 })
 
-/** Imports the code block of the manual that begins with the given name. */
-async function example(t, name) {
-  const manual = await readFile(new URL('../../../docs/build/weddings.md', import.meta.url), 'utf8')
-  const code = manual.split('```js\n').find((block) => block.startsWith(`// ${name}.js`)).split('```')[0]
-  const dir = await mkdtemp(join(tmpdir(), 'example-'))
-  t.after(() => rm(dir, { recursive: true }))
-  await writeFile(join(dir, 'example.mjs'), code.replace(/@wedsync\/client\/?(\w*)/, (_, file) => new URL(`${file || 'index'}.js`, import.meta.url).href))
-  return import(pathToFileURL(join(dir, 'example.mjs')).href)
-}
-
-test("the manual's planner screen shows one of two simultaneous changes", async (t) => {
+test("a planner's screen shows one of two simultaneous changes", async (t) => {
   const require = createRequire(new URL('../../../loadtest/js/', import.meta.url))
   const { Centrifuge } = require('centrifuge')
-  const server = (await example(t, 'backend')).backend(wedsync, tokenKey)
-  const { show } = await example(t, 'screen')
+  const getToken = () => clientToken(tokenKey, { sub: 'p1', channels: ['wedsync:weddings:**'], weddingViewer: { planner: true } })
+  async function save({ id, version }, changes) {
+    try {
+      await wedsync.patchWedding(id, changes, { version })
+      return 'saved'
+    } catch (err) {
+      if (err instanceof StaleVersion) return 'changed by someone else'
+      throw err
+    }
+  }
   await wedsync.patchWedding('j20', { couple: 'Zoë & Tom', start: `${year}-09-04T15:00:00+02:00` })
 
-  const centrifuge = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { getToken: () => server.token('p1') })
+  const centrifuge = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { getToken })
   t.after(() => centrifuge.disconnect())
   const screen = new EventEmitter()
   const rows = on(screen, 'row')
   const nextRow = async () => (await rows.next()).value[0]
-  show(centrifuge, `${year}-09-01`, `${year}-09-30`, ([w]) => screen.emit('row', w))
+  liveWeddings(centrifuge, { from: `${year}-09-01`, to: `${year}-09-30` }).subscribe(({ value }) => screen.emit('row', value?.items[0]))
+  centrifuge.connect()
   const first = await nextRow()
   assert.equal(first.couple, 'Zoë & Tom')
 
   const places = ['Barn', 'Castle']
-  const results = await Promise.all(places.map((place) => server.save(first, { place })))
+  const results = await Promise.all(places.map((place) => save(first, { place })))
   assert.deepEqual(results.toSorted(), ['changed by someone else', 'saved'])
   assert.equal((await nextRow()).place, places[results.indexOf('saved')])
 })
