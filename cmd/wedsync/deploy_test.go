@@ -328,12 +328,12 @@ func TestComposedLoad(t *testing.T) {
 	}
 }
 
-var exportedSetting = regexp.MustCompile(`(?m)^export ([A-Z_]+)=([^$\s]+)`)
+var exportedSetting = regexp.MustCompile(`(?m)^\$ export ([A-Z_]+)=(\S+)`)
 
-// The commands in docs/operate/cluster.md that start nodes produce valid configurations.
+// The commands in docs/operate/cluster.md that start nodes on several machines produce valid configurations.
 func TestDocumentedClusters(t *testing.T) {
 	t.Parallel()
-	const doc, want = "docs/operate/cluster.md", 6
+	const doc, want = "docs/operate/cluster.md", 2
 	text, err := os.ReadFile(filepath.Join("..", "..", doc))
 	if err != nil {
 		t.Fatal(err)
@@ -347,8 +347,8 @@ func TestDocumentedClusters(t *testing.T) {
 		t.Fatal(err)
 	}
 	started := 0
-	for line := range strings.Lines(strings.ReplaceAll(string(text), "\\\n", "")) {
-		_, args, found := strings.Cut(line, "wedsync serve --name ")
+	for line := range strings.Lines(string(text)) {
+		args, found := strings.CutPrefix(line, "$ wedsync serve --name ")
 		if !found {
 			continue
 		}

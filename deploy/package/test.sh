@@ -75,10 +75,10 @@ UNIT
   exit "$status"
 }
 
-# run_section runs the commands under the given heading of docs/operate/install.md.
+# run_section runs the commands under the given heading of docs/operate/install.md, up to the next heading of any level.
 run_section() {
   local commands
-  commands=$(awk -v heading="## $1" '/^## / { here = $0 == heading } /^```/ { code = /^```sh$/; next } here && code' "$manual")
+  commands=$(awk -v heading="$1" 'sub(/^#+ /, "") { here = $0 == heading } here && sub(/^\$ /, "")' "$manual")
   commands=${commands//linux_amd64/linux_${arch:-}}
   [ -n "$commands" ] || fail "docs/operate/install.md has no commands under \"$1\""
   echo "install-test: $1"
@@ -135,7 +135,7 @@ remove() {
 }
 
 install_and_remove() {
-  run_section 'Install on Debian'
+  run_section 'As a service'
   systemd-analyze verify wedsync.service || fail 'systemd-analyze rejected the unit file'
   systemd-analyze security --no-pager --threshold=20 wedsync.service >>$log || fail 'the service has more privileges than it needs'
   [ "$(stat -c '%U:%G %a' /var/lib/wedsync)" = 'wedsync:wedsync 750' ] || fail 'the data directory has the wrong owner or mode'
@@ -157,7 +157,7 @@ upgrade() {
   ready
   start_vendors
   check_delivery before-upgrade
-  run_section Upgrade <<<'' # dpkg asks which configuration to keep
+  run_section 'As a service' <<<'' # dpkg asks which configuration to keep
   check_config_kept
   ready
   cmp -s /usr/bin/wedsync "/proc/$(systemctl show --property=MainPID --value wedsync)/exe" || fail 'the node still runs the old binary'
@@ -200,11 +200,10 @@ scenarios() {
   trap 'status=$?; [ $status = 0 ] || { tail -n 30 $log; journalctl --no-pager --lines=30 --unit=wedsync; echo "install-test: failed" >&2; }' EXIT
   arch=$(dpkg --print-architecture)
   cd $files/new
-  run_section 'Check the files'
   ssh-keygen -q -t ed25519 -N '' -f ../key
   ssh-keygen -q -Y sign -n file -f ../key SHA256SUMS # as "make sign" does
   echo "wedsync $(cat ../key.pub)" >allowed_signers
-  run_section 'Check who made them'
+  run_section 'Check the files'
   install_and_remove
   upgrade
   install_rpm
