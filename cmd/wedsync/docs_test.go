@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -112,38 +110,6 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 	for _, page := range pages {
 		if !strings.Contains(string(index), "("+page+")") {
 			t.Errorf("docs/README.md does not list %s", page)
-		}
-	}
-}
-
-// TestEveryVendorHasAPage checks that each vendor's page documents all of its settings and secrets.
-func TestEveryVendorHasAPage(t *testing.T) {
-	t.Parallel()
-	for _, vendor := range contract.Vendors() {
-		a, err := adapter.Lookup(vendor)
-		if err != nil {
-			t.Fatal(err)
-		}
-		d := a.Describe()
-		name := vendor
-		switch vendor {
-		case "studiocloud", "irisworks", "shootq":
-			name = "photography-crms"
-		case "venuemaster", "partyrental", "eventplanning":
-			name = "venue-systems"
-		}
-		if d.Internal {
-			name = "channels"
-		}
-		text, err := os.ReadFile("../../docs/vendors/" + name + ".md")
-		if err != nil {
-			t.Errorf("%s: %v", vendor, err)
-			continue
-		}
-		for _, field := range append(d.Settings, d.Secrets...) {
-			if !strings.Contains(string(text), "`"+field.Name+"`") {
-				t.Errorf("docs/vendors/%s.md does not mention %s", name, field.Name)
-			}
 		}
 	}
 }

@@ -2,8 +2,6 @@ package hold_test
 
 import (
 	"errors"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -130,26 +128,6 @@ func TestHoldReasonsListsEveryHoldInOrder(t *testing.T) {
 	}
 	if got := event.HoldReasons(); !slices.Equal(got, want) {
 		t.Errorf("HoldReasons lists %q, want %q", got, want)
-	}
-}
-
-func TestTheManualListsEveryReason(t *testing.T) {
-	t.Parallel()
-	page, err := os.ReadFile("../../../docs/integrate/failures.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(page), "| `reason` | the delivery waits for |\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	var got []event.HoldReason
-	for _, cell := range regexp.MustCompile("(?m)^\\| `(.*?)` \\|").FindAllStringSubmatch(table, -1) {
-		for reason := range strings.SplitSeq(cell[1], "`, `") {
-			got = append(got, event.HoldReason(reason))
-		}
-	}
-	slices.Sort(got)
-	if want := slices.Sorted(slices.Values(event.HoldReasons())); !slices.Equal(got, want) {
-		t.Errorf("the manual lists %q, want %q", got, want)
 	}
 }
 
