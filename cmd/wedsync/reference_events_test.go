@@ -14,8 +14,8 @@ func TestReferenceEventTypes(t *testing.T) {
 	t.Parallel()
 	types := eventtypes.BuiltIn().All()
 	var p referencePage
-	p.line("# Event types\n\nThese types are built in. You can also publish [your own](../build/libraries.md#event-types), and some")
-	p.line("[vendors' webhooks](../vendors/README.md) publish further ones. `wedsync event-types --json` prints the schemas.")
+	p.line("# Event types\n\nThese types are built in. You can also publish [your own](../build/api.md#event-types), and some")
+	p.line("[vendors' webhooks](vendors.md) publish further ones. `wedsync event-types --json` prints the schemas.")
 	p.line("\n| type | published when |\n| --- | --- |")
 	var updates []string
 	for _, e := range types {
@@ -27,7 +27,7 @@ func TestReferenceEventTypes(t *testing.T) {
 		}
 		p.line("| [%s](#%s) | %s |", codeSpan(e.Name), strings.ReplaceAll(e.Name, ".", ""), e.Description)
 	}
-	p.line("\n## Fields that change a wedding\n\nThe built-in updates, which [change a wedding](../build/weddings.md#which-events-change-a-wedding), are")
+	p.line("\n## Fields that change a wedding\n\nThe built-in updates, which [change a wedding](../build/weddings.md#facts), are")
 	p.line("%s.", strings.Join(updates, ", "))
 	p.line("\nSome [facts](../build/weddings.md#facts) have another name in events than in the weddings API. If a")
 	p.line("built-in event uses the API's name, it is [refused](../build/weddings.md#refused-updates).")

@@ -145,7 +145,7 @@ func TestReferenceSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	var p referencePage
-	p.line("# Settings\n\nThese are all settings of a node. [Configure](../operate/operate.md#configure) explains how to set them.")
+	p.line("# Settings\n\nThese are all settings of a node. [Configure](../operate/run.md#configure) explains how to set them.")
 	for pair := range slices.Chunk(file.Content[0].Content, 2) {
 		p.line("\n## %s\n", pair[0].Value)
 		if pair[1].Kind == yaml.MappingNode {
@@ -213,7 +213,7 @@ func TestReferenceMetrics(t *testing.T) {
 
 	var p referencePage
 	p.line("# Metrics\n\n`GET /metrics` serves these metrics, and the standard ones of the Go runtime and the process. Some appear only in a\n" +
-		"cluster, on the node that runs the recorder, or after their first use. [Monitor](../operate/operate.md#monitor) says which to watch.")
+		"cluster, on the node that runs the recorder, or after their first use. [Monitor](../operate/run.md#monitor) says which to watch.")
 	p.line("\n| metric and labels | meaning |\n| --- | --- |")
 	for _, name := range slices.Sorted(maps.Keys(metrics)) {
 		p.line("| %s | %s |", codeSpan(name+strings.TrimSuffix(metrics[name].labels, "{}")), markdownEscaper.Replace(metrics[name].help))
