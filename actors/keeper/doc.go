@@ -9,4 +9,14 @@
 // outside, and [Previewer], [RecordLinks], [AddressBook], [Deletions], [URLs], [Directory] and [Policy].
 //
 // The package's only background job is [Maintainer.Run].
+//
+// # Why systems converge
+//
+// Order is kept within a lane, but a wedding's changes travel in many lanes. Corrections close that gap; see package tracking.
+//
+//  1. Facts merge by their stamps, so the wedding is the same in any order of arrival and with any repeats.
+//  2. An event's deliveries are stored in the wedding as pending before they are offered. After a takeover, each of them counts as
+//     having been in flight.
+//  3. A recipient's next delivery about a wedding starts only once the wedding has the last result, and any correction is in the
+//     work queue. A delivery keeps its durable source until the wedding has saved its result.
 package keeper

@@ -24,4 +24,13 @@
 //
 // This package keeps what concerns all parts: the wedding's IDs and versions, access, merging, recovery, [Conflicts], [Screener],
 // [Staffing], [Systems] and [Privacy].
+//
+// # Why a participant's channel ends on the current values
+//
+// The wedding stores what each channel lacks with the change that causes it; see [ChannelUpdates]. Its actor appends the updates as it
+// does a patch's events, so neither overtakes the other. Another update follows an event that is overwritten or loses to a newer value.
+// An update's ID derives from its payload and from when it became due, so the log discards a repeat after a crash.
+//
+// Updates are not routed on arrival. A recipient may have the change already, or lack more than the channel does, so the wedding
+// compares each recipient separately.
 package wedding

@@ -17,7 +17,8 @@
 // A busy reader also looks ahead (lookahead.go). It outlines the pending rows (backlog.go), and lets higher classes pass the rows
 // about other weddings and channels (passing.go).
 //
-// The writes of triggers and first loads are marks. For a mark, the reader reads all committed rows of its wedding or contact, and the
+// A trigger sees one row in one snapshot, so the differences that triggers report do not add up to the tables' state. The writes of
+// triggers and first loads are therefore marks. For a mark, the reader reads all committed rows of its wedding or contact, and the
 // mirror reconciles that subject with them; see marks.go. The mark of a row that cannot be applied is set aside until it can; see
 // retries.go. The removal of a contact waits for the supplier's last message; see farewell.go.
 //

@@ -9,4 +9,10 @@
 //
 // The [Table] shows the same comparison to the planner, and the [Reminder] asks those who have not answered. Whatever must be sent
 // waits in the [Queue], which is stored with the change that has caused it.
+//
+// # Why a person's last message is true
+//
+// Nothing that waits can become outdated, and only one message at a time is in flight for an address and a wedding. The first to leave
+// says everything that the address lacks, so a spare one is skipped. After a timeout or a takeover, the person may have read any value
+// since the last known one, and is notified again. Only a person's own items are compared, so other items do not undo a confirmation.
 package messaging
