@@ -122,11 +122,8 @@ func TestCalDAVRecipe(t *testing.T) {
 	c := testConfig(t)
 	c.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	d := &desk{t: t, node: startNode(t, c)}
-	for _, text := range readDocument(t, "vendors/recipes.md").blocks["yaml"] {
-		if strings.Contains(text, "id: caldav") || strings.HasPrefix(text, "mappings:") {
-			d.do("apply", "-y", "-f", d.manifest(strings.ReplaceAll(text, "https://dav.example.com", server)))
-		}
-	}
+	recipe := strings.ReplaceAll(readRecipe(t, "caldav", server, "lea:password"), "/dav.example.com", "")
+	d.do("apply", "-y", "-f", recipeFolder+"mapping.yaml", "-f", d.manifest(recipe))
 	d.do("integrations", "test", "caldav")
 	askRadicale(t, http.MethodDelete, calendar+"cpl_7Qm2x.ics")
 

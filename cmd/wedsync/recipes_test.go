@@ -3,8 +3,11 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -15,6 +18,38 @@ var (
 	recipeChats   = []string{"teams", "google-chat", "telegram", "discord"}
 	recipeRecords = []string{"outlook", "salesforce", "hubspot", "airtable", "notion"}
 )
+
+const recipeFolder = "../../docs/recipes/"
+
+// readRecipe returns a recipe with its hosts moved to a test server, and with the given secret.
+func readRecipe(t *testing.T, id, server, secret string) string {
+	t.Helper()
+	text, err := os.ReadFile(recipeFolder + id + ".yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	local := strings.ReplaceAll(string(text), "url: https://", "url: "+server+"/")
+	return regexp.MustCompile(`\{env: \w+\}`).ReplaceAllLiteralString(local, strconv.Quote(secret))
+}
+
+func TestEveryRecipeIsTestedAndListed(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../docs/integrate/recipes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want []string
+	for _, id := range slices.Concat(recipeChats, recipeRecords, []string{"caldav", "mapping"}) {
+		want = append(want, recipeFolder+id+".yaml")
+		if !strings.Contains(string(page), "(../recipes/"+id+".yaml)") {
+			t.Errorf("the page does not link to %s.yaml", id)
+		}
+	}
+	slices.Sort(want)
+	if got, err := filepath.Glob(recipeFolder + "*.yaml"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("the recipes are %v, %v; the tests know %v", got, err, want)
+	}
+}
 
 // product is a desk with a key for the weddings' API.
 type product struct {
@@ -30,7 +65,7 @@ func newProduct(t *testing.T, change ...func(*node.Config)) product {
 	d := &desk{t: t, node: startNode(t, c)}
 	var made struct{ Key string }
 	d.read(&made, "keys", "create", "product", "--scope=weddings:write,weddings:read")
-	d.do("apply", "-y", "-f", d.manifest(readDocument(t, "vendors/recipes.md").blocks["yaml"][0]))
+	d.do("apply", "-y", "-f", recipeFolder+"mapping.yaml")
 	return product{d, made.Key}
 }
 
@@ -80,21 +115,11 @@ func (p product) wantPrinted(command string, parts ...string) {
 // applyRecipes applies, tests and previews every recipe except CalDAV's, which has a test of its own. It changes only the hosts and the secrets.
 func (p product) applyRecipes(systems *recipeSystems) {
 	p.t.Helper()
-	var applied []string
-	for _, text := range readDocument(p.t, "vendors/recipes.md").blocks["yaml"][1:] {
-		id := regexp.MustCompile(`id: (\S+)`).FindStringSubmatch(text)[1]
-		if id == "caldav" {
-			continue
-		}
-		text = strings.NewReplacer("url: https://", "url: "+systems.url+"/", ": ...}", ": "+recipeSecret+"}").Replace(text)
-		p.do("apply", "-y", "-f", p.manifest(text))
+	for _, id := range slices.Concat(recipeChats, recipeRecords) {
+		p.do("apply", "-y", "-f", p.manifest(readRecipe(p.t, id, systems.url, recipeSecret)))
 		p.wantPrinted("integrations test "+id, "delivered")
 		const moved = `{"coupleId":"c9","coupleName":"Ida","ceremonyTime":"2024-06-12"}`
 		p.wantPrinted("integrations preview "+id+" supplier:dashboard:42 timeline.updated "+moved, systems.url, "Ida", "!"+recipeSecret)
-		applied = append(applied, id)
-	}
-	if want := slices.Concat(recipeChats, recipeRecords); !slices.Equal(applied, want) {
-		p.t.Fatalf("the recipes are %v, want %v", applied, want)
 	}
 }
 

@@ -5,11 +5,26 @@ import (
 	"testing"
 )
 
-// The page's message is applied, previewed and exported, and reaches each chat of a participant.
+const menuMessage = `eventTypes:
+  - name: menu.chosen
+    title: Menu chosen
+    example: {coupleId: c1, formId: f7, menu: {starter: Soup, main: Risotto}, allergies: [nuts, gluten]}
+    message:
+      subject: 'couple + " have chosen their menu"'
+      text: |
+        "Main course: " + payload.menu.main + "\nAllergies: " + join(payload.allergies ?? ["none"], ", ")
+      link: '"https://app.example.com/forms/" + payload.formId'
+      languages:
+        de:
+          subject: 'couple + " haben ihr Menü gewählt"'
+          text: |
+            "Hauptgang: " + payload.menu.main + "\nAllergien: " + join(payload.allergies ?? ["keine"], ", ")
+`
+
+// A declared message is applied, previewed and exported, and reaches each chat of a participant.
 func TestADeclaredMessageReachesTheChats(t *testing.T) {
 	t.Parallel()
 	p, systems := newProduct(t), startRecipeSystems(t)
-	page := readDocument(t, "integrate/wording.md")
 	wantChats := func(payload string, parts ...string) {
 		t.Helper()
 		for _, chat := range recipeChats {
@@ -21,24 +36,24 @@ func TestADeclaredMessageReachesTheChats(t *testing.T) {
 			p.wantOne(chat, systems.takeShown(chat), parts...)
 		}
 	}
-	for _, text := range readDocument(t, "vendors/recipes.md").blocks["yaml"][1 : 1+len(recipeChats)] {
-		text, _, _ = strings.Cut(text, "    limits:")
-		p.do("apply", "-y", "-f", p.manifest(strings.NewReplacer("url: https://", "url: "+systems.url+"/", ": ...}", ": "+recipeSecret+"}").Replace(text)))
+	for _, chat := range recipeChats {
+		text, _, _ := strings.Cut(readRecipe(t, chat, systems.url, recipeSecret), "    limits:")
+		p.do("apply", "-y", "-f", p.manifest(text))
 	}
 	p.book()
 
 	const form = `{"coupleId":"c1","formId":"f7","menu":{"starter":"Soup","main":"Risotto"},"allergies":["nuts","gluten"]}`
-	wantChats(form, strings.TrimSpace(page.blocks["text"][0]))
+	wantChats(form, "Menu chosen: Nora & Sam\nForm id: f7\nMenu / Starter: Soup\nMenu / Main: Risotto\nAllergies: nuts, gluten")
 	wantChats(`{"coupleId":"c1","venue":"Church","guestCount":2}`, "Church\nGuests: 2")
 
-	p.do("apply", "-y", "-f", p.manifest(page.blocks["yaml"][0]))
+	p.do("apply", "-y", "-f", p.manifest(menuMessage))
 	p.wantPrinted("integrations preview telegram supplier:dashboard:42 menu.chosen", "c1 have chosen their menu", "Allergies: nuts, gluten", "!default wording")
 	p.wantPrinted(`integrations preview telegram supplier:dashboard:42 menu.chosen {"formId":"f7"}`, "the default wording replaces message.text")
 	exported := p.run("export").out
 	_, types, _ := strings.Cut(exported, "eventTypes:")
 	p.wantPrinted("apply --dry-run -f "+p.manifest("eventTypes:"+types), "1 unchanged")
 	p.wantOne("export", []string{exported}, "haben ihr Menü gewählt")
-	p.wantPrinted("apply -y -f "+p.manifest(strings.Replace(page.blocks["yaml"][0], "payload.formId", "payload.form", 1)), "line 9", "payload.form", "the example")
+	p.wantPrinted("apply -y -f "+p.manifest(strings.Replace(menuMessage, "payload.formId", "payload.form", 1)), "line 9", "payload.form", "the example")
 
 	const link = "https://app.example.com/forms/f_7-a"
 	wantChats(`{"coupleId":"c1","formId":"f_7-a","menu":{"main":"*Fish* & _rice_"}}`, "Nora & Sam have chosen their menu", "*Fish* & _rice_\nAllergies: none", link)

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -18,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
-// A recipeSystem is one supplier's Telegram chat or Airtable base, connected as docs/vendors/recipes.md says.
+// A recipeSystem is one supplier's Telegram chat or Airtable base, connected by its file in docs/recipes.
 type recipeSystem struct {
 	name string
 	now  func() time.Time
@@ -40,8 +39,7 @@ func (w *world) connectRecipe(s *supplier, name string, target object) *recipeSy
 	})
 	w.recipeSystems = append(w.recipeSystems, system)
 
-	manual := string(must.Get(os.ReadFile("../../docs/vendors/recipes.md")))
-	text := regexp.MustCompile("(?s)integrations:\n  - id: " + name + "\n[^`]*").FindString(manual)
+	text := string(must.Get(os.ReadFile("../../docs/recipes/" + name + ".yaml")))
 	var manifest struct{ Integrations []map[string]any }
 	must.Do(yaml.Unmarshal([]byte(strings.ReplaceAll(text, "url: https://", "url: "+server.URL+"/")), &manifest))
 	in, id := manifest.Integrations[0], name+"-"+s.id

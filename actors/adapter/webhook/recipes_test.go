@@ -3,7 +3,6 @@ package webhook_test
 import (
 	"encoding/json"
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,22 +15,23 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
-// recipe connects an integration as the manual prints it, except that it needs no secrets.
+// recipe connects an integration as its file in docs/recipes defines it, except that it needs no secrets.
 func recipe(t *testing.T, id string) contract.Connection {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/vendors/recipes.md")
+	text, err := os.ReadFile("../../../docs/recipes/" + id + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var manifest []struct{ Settings map[string]any }
-	text := regexp.MustCompile("(?s)  - id: " + id + "\n.*?\n```").FindString(string(page))
-	if err := yaml.Unmarshal([]byte(strings.TrimSuffix(strings.ReplaceAll(text, "{secret}", "s"), "```")), &manifest); err != nil || len(manifest) != 1 {
+	var manifest struct {
+		Integrations []struct{ Settings map[string]any }
+	}
+	if err := yaml.Unmarshal([]byte(strings.ReplaceAll(string(text), "{secret}", "s")), &manifest); err != nil || len(manifest.Integrations) != 1 {
 		t.Fatalf("the recipe %s is %v: %v", id, manifest, err)
 	}
 	for _, name := range []string{"token_url", "client_id", "scope"} {
-		delete(manifest[0].Settings, name)
+		delete(manifest.Integrations[0].Settings, name)
 	}
-	settings, _ := json.Marshal(manifest[0].Settings)
+	settings, _ := json.Marshal(manifest.Integrations[0].Settings)
 	return adaptertest.Connect(t, "webhook", string(settings), nil)
 }
 
