@@ -2,8 +2,6 @@ package analytics_test
 
 import (
 	"fmt"
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -148,13 +146,12 @@ func TestConfirmationQueriesInTheDocs(t *testing.T) {
 		confirmation("c2", "s1", "call_needed", "", 90),
 	)
 	recordLog(t, store, log)
-	page, err := os.ReadFile("../docs/plan/confirmations.md")
 	want := []string{"(4,0.25)", "('email',1,60) ('slack',1,240) ('sms',2,360)", "('florist',0.4,1)"}
-	found := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(string(page), -1)
-	if err != nil || len(found) != len(want) {
-		t.Fatalf("the page has %d queries, %v; want %d", len(found), err, len(want))
+	found := analystsQuestions(t)[firstConfirmationQuestion:]
+	if len(found) != len(want) {
+		t.Fatalf("questions.sql has %d queries about confirmations, want %d", len(found), len(want))
 	}
 	for i, query := range found {
-		checkRows(t, conn, query[1], want[i])
+		checkRows(t, conn, query, want[i])
 	}
 }

@@ -138,7 +138,7 @@ func TestEventsFollowTheirUpdatesAndDigests(t *testing.T) {
 	checkRows(t, conn, "SELECT DISTINCT event_id FROM event_deliveries", "('erased') ('moved') ('off')")
 }
 
-// fortnight returns the records behind TestTwelveQuestions. now is noon on a Wednesday.
+// fortnight returns the records behind TestAnalystsQuestions. now is noon on a Wednesday.
 func fortnight(now time.Time) []*event.Record {
 	const day = 24 * time.Hour
 	saturday, monday := now.Add(-4*day), now.Add(-2*day)
@@ -174,7 +174,29 @@ func fortnight(now time.Time) []*event.Record {
 		note("c7", "s1", "asked", 2, time.Second), note("c7", "s1", "reminder", 2, day))
 }
 
-func TestTwelveQuestions(t *testing.T) {
+// findQueries returns the first group of each match of a pattern in a file of docs/measure.
+func findQueries(t *testing.T, name, pattern string) []string {
+	t.Helper()
+	text, err := os.ReadFile("../docs/measure/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var queries []string
+	for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1) {
+		queries = append(queries, match[1])
+	}
+	return queries
+}
+
+// firstConfirmationQuestion is the index in questions.sql of the first query that reads the table confirmations.
+const firstConfirmationQuestion = 10
+
+func analystsQuestions(t *testing.T) []string {
+	t.Helper()
+	return findQueries(t, "questions.sql", `(?ms)^(SELECT .*?);$`)
+}
+
+func TestAnalystsQuestions(t *testing.T) {
 	t.Parallel()
 	store, conn := newStore(t)
 	now := seasonEnd.Truncate(7 * 24 * time.Hour).Add(-(4*24 + 12) * time.Hour) // the zero time is a Monday
@@ -206,26 +228,26 @@ func TestTwelveQuestions(t *testing.T) {
 	noon := func(days int) string { return now.AddDate(0, 0, days).Format(time.DateTime) }
 	dates := strings.NewReplacer("Fri", noon(-5), "Sat", noon(-4), "Mon", noon(-2), "Next", noon(3))
 	want := []string{
+		// slo.md
+		"('email',0,2,0,190) ('slack',2,4,388,381) ('whatsapp',0,0,0,0)",
+		"('Sat.000000','timeline.updated','email','fixed','rejected',3600,1) ('Sat.000000','timeline.updated','slack','dead','rejected',NULL,0)",
+		// questions.sql
 		"('c2',0,0,1,0,0,0) ('c3',0,0,0,1,0,0) ('c8',0,0,0,0,0,1) ('couple-42',1,1,0,0,0,0)",
 		"('c7','Mon.000000',1,NULL,2,NULL) ('w6','Mon.000000',0,4,0,90)",
-		"('email',0,2,0,190) ('slack',2,4,388,381) ('whatsapp',0,0,0,0)",
 		"('last week',100,2,98,95.05) ('this week',3,0,100,75)",
 		"('slack','slack','pending',2,2,'Sat.000000')",
 		"('slack','Team chat','rejected',2,2)",
 		"('email','',2,60,60) ('whatsapp','',98,1,2)",
 		"('Fri','slack',1,1,0,0) ('Sat','email',2,0,0,0) ('Sat','slack',1,1,1,0) ('Mon','slack',0,0,1,0)",
-		"('Sat.000000','timeline.updated','email','fixed','rejected',3600,1) ('Sat.000000','timeline.updated','slack','dead','rejected',NULL,0)",
 		"('Next','c7','planned','Rosa','florist','delivered') ('Next','c7','planned','Uwe','florist','unreachable')",
 		"('Orangery',2,80,1)",
 		"('Ida','supplierId=s2',1,0,10) ('Rosa','supplierId=s1',4,1,1380)",
 	}
-	page, err := os.ReadFile("../docs/measure/analytics.md")
-	_, questions, _ := strings.Cut(string(page), "## Twelve questions")
-	found := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(questions, -1)
-	if err != nil || len(found) != len(want) {
-		t.Fatalf("the page has %d queries, %v; want %d", len(found), err, len(want))
+	found := append(findQueries(t, "slo.md", "(?s)```sql\n(.*?)```"), analystsQuestions(t)[:firstConfirmationQuestion]...)
+	if len(found) != len(want) {
+		t.Fatalf("the manual has %d queries, want %d", len(found), len(want))
 	}
 	for i, query := range found {
-		checkWithBothJoins(t, conn, strings.ReplaceAll(query[1], "now()", "toDateTime('"+noon(0)+"', 'UTC')"), dates.Replace(want[i]))
+		checkWithBothJoins(t, conn, strings.ReplaceAll(query, "now()", "toDateTime('"+noon(0)+"', 'UTC')"), dates.Replace(want[i]))
 	}
 }

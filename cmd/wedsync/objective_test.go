@@ -18,14 +18,15 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// analystsQuestion returns a query for some columns of a numbered question in docs/measure/analytics.md.
+// analystsQuestion returns a query for some columns of a numbered question in docs/measure/questions.sql.
 func analystsQuestion(t *testing.T, number, columns string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/measure/analytics.md")
+	questions, err := os.ReadFile("../../docs/measure/questions.sql")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return "SELECT " + columns + " FROM (" + string(regexp.MustCompile("(?s)### " + number + "\\..*?```sql\n(.*?)```").FindSubmatch(page)[1]) + ")"
+	query := regexp.MustCompile(`(?ms)^-- ` + number + `\..*?^(SELECT .*?);$`).FindSubmatch(questions)[1]
+	return "SELECT " + columns + " FROM (" + string(query) + ")"
 }
 
 // New dates are published on the couples' channels, and the mail server refuses most of the updates. The events' status, the
@@ -94,7 +95,7 @@ func TestSceneThreeNodesCountUpdatesEverywhere(t *testing.T) {
 	await(totals, "(7,5)")
 	await(analystsQuestion(t, "2", "wedding_id, undelivered, seconds_until_all_had_it >= 2"),
 		"('w0',1,NULL) ('w1',1,NULL) ('w2',1,NULL) ('w3',1,NULL) ('w4',1,NULL) ('w5',0,1)")
-	await(analystsQuestion(t, "6", "sum(deliveries)"), "(5)")
+	await(analystsQuestion(t, "5", "sum(deliveries)"), "(5)")
 	if out := d.do("slo"); !strings.Contains(out, "58.33 %") {
 		t.Errorf("the report does not say that 7 of 12 messages arrived:\n%s", out)
 	}

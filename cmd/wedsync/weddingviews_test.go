@@ -34,7 +34,7 @@ func rowsIn(t *testing.T, dsn string) func(query string) string {
 	}
 }
 
-// The views follow a wedding through its life, and questions 2 and 10 of docs/measure/analytics.md agree with the preflight.
+// The views follow a wedding through its life, and questions 2 and 8 of docs/measure/questions.sql agree with the preflight.
 func TestViewsOfWeddings(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
@@ -64,7 +64,7 @@ func TestViewsOfWeddings(t *testing.T) {
 	}
 	agree := func(want string) {
 		t.Helper()
-		await(analystsQuestion(t, "10", "name, state"), want)
+		await(analystsQuestion(t, "8", "name, state"), want)
 		p, err := o.Preflight(t.Context(), 7)
 		must(nil, err)
 		for _, f := range p.Weddings[0].Problems {
@@ -130,7 +130,7 @@ func TestViewsOfWeddings(t *testing.T) {
 	await("SELECT count() FROM weddings", "(2)")
 	o.expect("", `publish couple:updates:cpl_1 timeline.updated {"weddingId":"wed_1","coupleId":"cpl_1","guestCount":80}`, exitOK)
 	await("SELECT arraySort(ids), venue, guests FROM weddings", "(['cpl_1','wed_1'],'Orangery',80)")
-	await(analystsQuestion(t, "11", "*"), "('Orangery',1,80,0)")
+	await(analystsQuestion(t, "9", "*"), "('Orangery',1,80,0)")
 
 	t.Log("An erasure removes the wedding before it returns.")
 	o.expect("", "erase wed_1 --yes", exitOK)
