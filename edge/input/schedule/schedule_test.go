@@ -2,6 +2,7 @@ package schedule_test
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -105,6 +106,24 @@ func TestRead(t *testing.T) {
 		} else if got := describe(s); got != c.want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, c.want)
 		}
+	}
+}
+
+func TestTheManualsExample(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../../docs/plan/weddings.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(page), "```\n")
+	example, _, _ := strings.Cut(rest, "```")
+	s, err := schedule.Read([]byte(example), saturday)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "18:00-1 Rehearsal [Officiant]\n09:00 120 Set-up [Florist] @Barn\n15:30 45 Ceremony\n17:00 Portraits [Photographer]"
+	if got := describe(s); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
