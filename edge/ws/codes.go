@@ -22,38 +22,22 @@ import (
 // Codes from 3000 to 3999 have the same meaning as in Centrifuge. Codes from 4000 are specific to wedsync.
 type CloseCode uint16
 
-// The close codes.
-//
-//	code  reconnects  when
-//	1009  no          a message was larger than Config.MaxMessageBytes
-//	3001  yes         the node is shutting down
-//	3004  yes         an internal error occurred
-//	3005  yes         the token expired and was not refreshed in time
-//	3008  yes         more than Config.QueueBytes were queued for the client
-//	3010  yes         a server-side subscription cannot continue from its position
-//	3011  yes         an admin disconnected the user and allowed reconnecting
-//	3012  yes         no pong arrived within Config.PongTimeout
-//	3500  no          the token is invalid or incomplete, or a refresh changed the user
-//	3503  no          an admin disconnected the user
-//	3504  no          the user exceeded Config.MaxPerUser, and this was the oldest connection
-//	3501  no          the client violated the protocol
-//	3508  no          the client used the send command, which is not supported
-//	4000  yes         no connect command arrived within Config.ConnectTimeout
+// The close codes. 1009 is from RFC 6455, section 7.4.1. The comments in these lists appear in docs/reference/close-codes.md.
 const (
-	CloseMessageSize    CloseCode = 1009 // RFC 6455 section 7.4.1
-	CloseShutdown       CloseCode = 3001
-	CloseInternal       CloseCode = 3004
-	CloseExpired        CloseCode = 3005
-	CloseSlow           CloseCode = 3008
-	CloseInsufficient   CloseCode = 3010
-	CloseReconnect      CloseCode = 3011
-	CloseNoPong         CloseCode = 3012
-	CloseInvalidToken   CloseCode = 3500
-	CloseBadRequest     CloseCode = 3501
-	CloseForced         CloseCode = 3503
-	CloseUserLimit      CloseCode = 3504
-	CloseNotAvailable   CloseCode = 3508
-	CloseConnectTimeout CloseCode = 4000
+	CloseMessageSize    CloseCode = 1009 // a message was larger than ws.maxMessage
+	CloseShutdown       CloseCode = 3001 // the node is shutting down
+	CloseInternal       CloseCode = 3004 // an internal error occurred
+	CloseExpired        CloseCode = 3005 // the token expired and was not refreshed in time; a client that cannot refresh is disconnected at "exp"
+	CloseSlow           CloseCode = 3008 // more than ws.clientBuffer was queued for the client
+	CloseInsufficient   CloseCode = 3010 // a server-side subscription cannot continue from its position
+	CloseReconnect      CloseCode = 3011 // an admin ran "wedsync disconnect --reconnect USER"
+	CloseNoPong         CloseCode = 3012 // the client did not respond to a ping in time
+	CloseInvalidToken   CloseCode = 3500 // the token is invalid or incomplete, or a refresh changed the user; the node logs the cause
+	CloseBadRequest     CloseCode = 3501 // the client violated the protocol
+	CloseForced         CloseCode = 3503 // an admin ran "wedsync disconnect USER"
+	CloseUserLimit      CloseCode = 3504 // the user exceeded ws.maxPerUser on this node, and this was the oldest connection
+	CloseNotAvailable   CloseCode = 3508 // the client used "send", which is not supported
+	CloseConnectTimeout CloseCode = 4000 // no connect command arrived in time
 )
 
 // Reason returns the reason string for the code. It is never empty and never JSON, because the JavaScript SDK
@@ -79,15 +63,15 @@ var closeReasons = map[CloseCode]string{
 // Codes of error replies. Codes up to 399 are defined by Centrifuge. A higher code is the HTTP status of the
 // rejection, and its message begins with an error code from package problem.
 const (
-	ErrInternal          uint32 = 100 // temporary: the SDK retries
+	ErrInternal          uint32 = 100 // a temporary error, after which the SDK retries
 	ErrUnknownChannel    uint32 = 102 // the name is neither a channel nor a pattern
-	ErrPermissionDenied  uint32 = 103 // the token does not allow it
-	ErrAlreadySubscribed uint32 = 105
-	ErrLimitExceeded     uint32 = 106 // for example Config.MaxSubscriptions
-	ErrBadRequest        uint32 = 107
-	ErrNotAvailable      uint32 = 108 // rpc, send; history and presence of a pattern
-	ErrTokenExpired      uint32 = 109 // on connect or subscribe: the SDK gets a new token and retries
-	ErrExpired           uint32 = 110 // on refresh: the new token has also expired
+	ErrPermissionDenied  uint32 = 103 // the token does not allow the command
+	ErrAlreadySubscribed uint32 = 105 // the client is already subscribed to the channel
+	ErrLimitExceeded     uint32 = 106 // a limit was reached, such as ws.maxSubscriptions
+	ErrBadRequest        uint32 = 107 // the command is invalid
+	ErrNotAvailable      uint32 = 108 // the command is not available, such as the history or presence of a pattern
+	ErrTokenExpired      uint32 = 109 // the token of a connect or a subscribe has expired, so the SDK gets a new one and retries
+	ErrExpired           uint32 = 110 // the new token of a refresh has also expired
 	ErrUnrecoverable     uint32 = 112 // the position belongs to another epoch
 )
 
@@ -95,7 +79,7 @@ const (
 // resubscribes and recovers.
 const (
 	UnsubscribeRevoked      uint32 = 2100 // the refreshed token no longer allows the channel, or its wedding is gone
-	UnsubscribeInsufficient uint32 = 2500 // a gap could not be read from the log
+	UnsubscribeInsufficient uint32 = 2500 // a gap could not be read from the log, or the client's position must be renewed
 	UnsubscribeExpired      uint32 = 2501 // the subscription's token expired and was not refreshed in time
 )
 
