@@ -33,6 +33,7 @@ ORDER BY key
 SETTINGS fsync_after_insert = 1, fsync_part_directory = 1
 COMMENT 'A copy of each wedding, and briefly the previous one. Query the views weddings and participants instead';
 
+-- Like `participants`, it is a copy that usually follows a change within seconds, but can be an hour behind while the node is busy.
 CREATE VIEW IF NOT EXISTS weddings
 (
     wedding_id   String COMMENT 'The id of the wedding',

@@ -36,7 +36,7 @@ ALTER TABLE slo_hours
 
 DROP TABLE IF EXISTS delivery_outcomes;
 
--- The definition of a delivery's outcome. The recorder applies it to each new result; see outcome.go.
+-- This view defines a delivery's outcome for all reports, and the recorder applies it to each new result.
 CREATE VIEW IF NOT EXISTS delivery_outcomes
 (
     delivery_id    String COMMENT 'As in the view delivery_states',
@@ -304,6 +304,8 @@ COMMENT 'One row for each delivery or replay that has not finished';
 
 DROP TABLE IF EXISTS delivery_states;
 
+-- Filter it by `due_at` or `finished_at`. For totals over weeks, `hourly_figures` is much faster. Load tests have `excluded = 'load_test'`.
+-- The table `deliveries` and its CSV export have `accepted_at` as `received_at`, and `due_at` as `accepted_at`.
 CREATE VIEW IF NOT EXISTS delivery_states
 (
     delivery_id  String COMMENT 'The id of the delivery, which retries and replays keep',
@@ -360,6 +362,7 @@ COMMENT 'One row for each delivery, with its current state';
 
 DROP TABLE IF EXISTS event_deliveries;
 
+-- It leaves out repeats and skipped deliveries. One message can have several rows, so count the distinct values of `delivery_id`.
 CREATE VIEW IF NOT EXISTS event_deliveries
 (
     event_id     String COMMENT 'The id of the event. For an update, that is the event which made the change',
@@ -414,6 +417,7 @@ COMMENT 'One row for each event and recipient, with the state of the delivery, u
 
 DROP TABLE IF EXISTS hourly_figures;
 
+-- The success rate is `delivered / finished`, and the share within 5 s is `in_time / (finished + late_pending)`. Load tests are left out.
 CREATE VIEW IF NOT EXISTS hourly_figures
 (
     dimension    LowCardinality(String) COMMENT 'overall, vendor, category, integration, event_type, wedding, agency, owner or publisher. Always filter by one',

@@ -53,7 +53,7 @@ func init() {
 			{Name: "base_url", Label: "API address", Default: apiHost, Help: "change this only to use a test server"},
 		},
 		Secrets: []contract.Field{
-			{Name: "refresh_token", Label: "Refresh token", Required: true, Help: "a token with access to the calendar's events"},
+			{Name: "refresh_token", Label: "Refresh token", Required: true, Help: "a token with access to the calendar's events; the scope calendar.events is enough"},
 			{Name: "client_secret", Label: "Client secret", Help: "the secret of the client in client_id"},
 		},
 		// An attempt makes about three requests, and Google's default quota is 600 a minute for each user. An owner may take
