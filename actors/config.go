@@ -76,14 +76,14 @@ type Config struct {
 	Reminders  messaging.Reminders // off by default
 	Preflight  readiness.PreflightSchedule
 
-	MaxInFlight     int // concurrent calls to vendors on this node, each of which needs an open file; default 4,000
+	MaxInFlight     int // a node's concurrent calls, each of which needs an open file (setting delivery.maxConcurrentWebhooks); default 4,000; if exceeded: the others wait
 	CallsPerHost    int // concurrent calls to one host; see delivery.Gate
 	MailConnections int // the connections that Caller opens for one mail account; default 3
 
 	Buffer         int                    // deliveries that an integration keeps in memory; default 256
 	BufferBytes    int                    // it may keep more while their total size is below this; default 2 MiB if Buffer is not set, otherwise 0
-	MaxHops        int                    // events caused by a longer chain of deliveries are skipped; default 8
-	Timeout        time.Duration          // timeout of an attempt, unless the integration sets one; default 30 s
+	MaxHops        int                    // length of a chain of deliveries that cause each other (setting delivery.maxHops); default 8; if exceeded: skipped with hop_limit
+	Timeout        time.Duration          // time per call (settings delivery.timeout, limits.timeout); default 30 s; if exceeded: it is retried
 	ParkLimit      time.Duration          // how long a delivery may stay pending, unless the integration sets a limit; default 48 h
 	PassivateAfter time.Duration          // idle time after which an actor is stopped; default 1 min
 	ProbeEvery     time.Duration          // interval between health probes of an active integration; default 1 min

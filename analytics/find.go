@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// MaxFound is the maximum number of records in a page.
+// MaxFound limits the items in a page, a bulk replay or a comparison; if exceeded: field_invalid.
 const MaxFound = 1000
 
 // Page selects one page of a query's results, which are ordered newest first.

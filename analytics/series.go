@@ -33,7 +33,7 @@ type SLOPoint struct {
 	Tally
 }
 
-// maxPoints is the number of points above which a series uses a larger step.
+// maxPoints limits the points of an SLO series; if exceeded: the series uses a larger step.
 const maxPoints = 200
 
 // seriesStep returns the rollup's step for the window, or a multiple of it if there would be too many points.

@@ -27,7 +27,7 @@ type Config struct {
 	Strangers *access.Strangers     // limits memory used by unauthenticated requests; optional
 
 	MaxConns       int // concurrent connections, including WebSockets; default 20,000
-	MaxHeaderBytes int // size of one request's headers and URL; default 16 KiB
+	MaxHeaderBytes int // size of a request's headers and URL, or four times that for an event stream; default 16 KiB; if exceeded: headers_too_large
 	// Linger is how long keep-alive connections may send one more request after the server stops listening.
 	// The default is 250 ms.
 	Linger time.Duration

@@ -42,7 +42,7 @@ const headerSlack = 4
 
 const (
 	readHeaderTimeout = 10 * time.Second
-	readTimeout       = 30 * time.Second // for a whole request
+	readTimeout       = 30 * time.Second // time to send a whole request; if exceeded: body_unreadable
 	writeTimeout      = time.Minute      // for a whole response
 	idleTimeout       = 2 * time.Minute  // between requests
 )

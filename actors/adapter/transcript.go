@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// maxTranscript limits the subject and the text of a transcript, in characters each.
+// maxTranscript limits the characters of the stored subject, and of the stored text, of a message to a person; if exceeded: the rest is cut.
 const maxTranscript = 4000
 
 // transcriber is a connection that sends messages to people.

@@ -12,13 +12,13 @@ import (
 // The default limits on concurrent calls.
 const (
 	NodeCalls    = 4000 // of a node
-	HostCalls    = 100  // to one host
-	OwnedCalls   = 20   // of an integration with an owner, such as a supplier's system
-	UnownedCalls = 100  // of an integration without one, such as the product's backend
+	HostCalls    = 100  // concurrent calls to one host (setting delivery.callsPerHost); if exceeded: an integration with a call in flight waits
+	OwnedCalls   = 20   // concurrent calls of an integration with an owner (setting limits.maxInFlight); if exceeded: the others wait
+	UnownedCalls = 100  // concurrent calls of an integration without an owner (setting limits.maxInFlight); if exceeded: the others wait
 )
 
-// slotsPerConnection is how many slots a mail account may hold for each of its connections. More mails would only wait for a
-// connection, where owners do not take turns.
+// slotsPerConnection limits the call slots of a mail account, for each of its connections; if exceeded: the other mails wait. More mails would
+// only wait for a connection, where owners do not take turns.
 const slotsPerConnection = 3
 
 // firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.

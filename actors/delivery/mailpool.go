@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	defaultMailConnections = 3 // what Microsoft 365 allows a mailbox
+	defaultMailConnections = 3 // SMTP connections per account and node (setting delivery.mailConnections); if exceeded: the other mails wait. Microsoft 365 allows no more.
 	maxMailIdle            = 10 * time.Second
 	mailExpiryRetry        = 10 * time.Millisecond
 )

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	maxResponseBytes = 64 << 10 // bytes of a response body that are kept
+	maxResponseBytes = 64 << 10 // size of a vendor's response; if exceeded: only its start is read
 	maxDrain         = 64 << 10 // further bytes that are discarded so that the connection can be reused
 	maxTLSSessions   = 4096     // hosts whose TLS session can be resumed
 )
@@ -28,7 +28,7 @@ const (
 // dialTimeout applies separately to connecting and to the TLS handshake.
 const dialTimeout = 10 * time.Second
 
-// maxIdleTunnels leaves room for calls at a proxy that serves 100 clients, as Tinyproxy does by default.
+// maxIdleTunnels limits the idle tunnels through an outgoing proxy; if exceeded: the oldest are closed. Tinyproxy serves 100 clients by default.
 const maxIdleTunnels = 64
 
 // SenderConfig configures a Sender.

@@ -85,7 +85,7 @@ type Answer struct {
 	Left    []string
 }
 
-// MaxRetryAfter is the longest delay that a Retry-After header can request.
+// MaxRetryAfter limits the delay that a vendor's "Retry-After" can request; if exceeded: the maximum applies.
 const MaxRetryAfter = 24 * time.Hour
 
 // RetryAfter returns the delay, measured from now, that the Retry-After header requests (RFC 9110 section

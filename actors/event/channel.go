@@ -8,9 +8,9 @@ import (
 
 // Limits on channel names.
 const (
-	MaxChannelBytes    = 256
-	MaxChannelSegments = 8
-	MaxSegmentBytes    = 64
+	MaxChannelBytes    = 256 // size of a channel's name; if exceeded: channel_invalid
+	MaxChannelSegments = 8   // segments of a channel's name; if exceeded: channel_invalid
+	MaxSegmentBytes    = 64  // size of a segment; if exceeded: channel_invalid
 )
 
 // ChannelError describes an invalid channel name or pattern.

@@ -14,9 +14,9 @@ const Version = 1
 
 // Limits on events.
 const (
-	MaxPayloadBytes = 256 << 10
-	MaxTypeBytes    = 64
-	MaxIDBytes      = 128
+	MaxPayloadBytes = 256 << 10 // size of a payload; if exceeded: payload_too_large
+	MaxTypeBytes    = 64        // size of an event type's name; if exceeded: type_invalid
+	MaxIDBytes      = 128       // size of an ID, including a payload's "weddingId" and "coupleId"; if exceeded: id_invalid or context_invalid
 )
 
 // Event is something that happened on a channel. Events are ordered by their sequence number in the log.

@@ -38,7 +38,7 @@ const (
 
 // Limits on an inbox's unknown names. The whole inbox expires after eight days without a write.
 const (
-	maxUnknownNames = 200
+	maxUnknownNames = 200                // unknown types and fields in an integration's health; if exceeded: further names are not listed
 	unknownLifetime = 7 * 24 * time.Hour // after a name's last webhook
 )
 

@@ -40,7 +40,7 @@ func Categories() []Category {
 	}
 }
 
-// MaxCategoryBytes limits the length of a category's name.
+// MaxCategoryBytes limits the size of a category's name; if exceeded: integration_invalid.
 const MaxCategoryBytes = 64
 
 // Custom reports whether c is set and is not a built-in category.
@@ -233,12 +233,12 @@ type Mapping struct {
 
 // Limits on a mapping.
 const (
-	MaxMappingNameBytes  = 128
-	MaxTargets           = 100
-	MaxMappingTypes      = 100 // also limits a target's Types and Critical
-	MaxExpressionBytes   = 4 << 10
-	MaxMappingFields     = 32
-	MaxMappingFieldBytes = 64
+	MaxMappingNameBytes  = 128     // size of a mapping's name; if exceeded: mapping_invalid
+	MaxTargets           = 100     // targets of a mapping; if exceeded: mapping_invalid
+	MaxMappingTypes      = 100     // event types in each list of a mapping or a target; if exceeded: mapping_invalid
+	MaxExpressionBytes   = 4 << 10 // size of an expression; if exceeded: mapping_invalid
+	MaxMappingFields     = 32      // payload fields that a mapping sets; if exceeded: mapping_invalid
+	MaxMappingFieldBytes = 64      // size of such a field's name; if exceeded: mapping_invalid
 )
 
 // Validate returns an error that describes the first problem with the mapping.

@@ -10,15 +10,15 @@ import (
 
 // OwnerLimits bounds how much of the shared resources one owner can use. Integrations without an owner are exempt.
 type OwnerLimits struct {
-	MaxIntegrations int // default 100
-	MaxMappings     int // default 500
-	ConfigPercent   int // share of the space for configuration and secrets; default 5
-	CallPercent     int // share of a node's call slots; default 25
-	QueuePercent    int // share of the work queue; default 5
-	DeadPercent     int // share of the space for dead letters; default 5
-	MessagesPerDay  int // messages through shared accounts per UTC day; default 500
-	CeilingPercent  int // an agency's share of a shared account's daily ceiling; default 50
-	WeddingPercent  int // an agency's share of the space for weddings; default 25
+	MaxIntegrations int // integrations (setting owners.maxIntegrations); default 100; if exceeded: owner_limited
+	MaxMappings     int // mappings that the owner stored (setting owners.maxMappings); default 500; if exceeded: owner_limited
+	ConfigPercent   int // percentage of the space for configuration and secrets (setting owners.configPercent); default 5; if exceeded: owner_limited
+	CallPercent     int // percentage of a node's call slots (setting owners.callPercent); default 25; if exceeded: the owner's deliveries wait
+	QueuePercent    int // percentage of the work queue (setting owners.queuePercent); default 5; if exceeded: dead-lettered with owner_queue_full
+	DeadPercent     int // percentage of the space for dead letters (setting owners.deadPercent); default 5; if exceeded: the owner's oldest are removed
+	MessagesPerDay  int // messages through shared accounts per UTC day (setting owners.messagesPerDay); default 500; if exceeded: dead-lettered with owner_budget_spent
+	CeilingPercent  int // percentage of an account's daily ceiling for one agency (setting owners.ceilingPercent); default 50; if exceeded: dead-lettered with account_ceiling
+	WeddingPercent  int // percentage of the space for weddings for one agency (setting owners.weddingPercent); default 25; if exceeded: owner_limited
 }
 
 // WithDefaults returns the limits with each zero field set to its default.

@@ -12,12 +12,12 @@ const TypeClientProfile = "client.profile"
 
 // Limits on profiles. Text lengths are in characters.
 const (
-	MaxProfiles        = 500 // in one request
-	MaxProfileName     = 255
-	MaxProfileVenue    = 512
-	MaxProfileNotes    = 8000
-	maxEmailBytes      = 254 // RFC 5321, section 4.5.3.1.3, without the brackets
-	maxPhoneCharacters = 32
+	MaxProfiles        = 500  // profiles in one request; if exceeded: field_invalid
+	MaxProfileName     = 255  // characters of a name; if exceeded: field_invalid
+	MaxProfileVenue    = 512  // characters of a venue; if exceeded: field_invalid
+	MaxProfileNotes    = 8000 // characters of the notes; if exceeded: field_invalid
+	maxEmailBytes      = 254  // size of an email address; if exceeded: field_invalid. RFC 5321, section 4.5.3.1.3, without the brackets.
+	maxPhoneCharacters = 32   // characters of a phone number; if exceeded: field_invalid
 )
 
 // Profile is the information about a client that the planning product shares with a vendor. Only ClientID and

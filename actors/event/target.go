@@ -47,10 +47,10 @@ type Digest struct {
 // Limits on a target's rules.
 const (
 	MinDigest = time.Second
-	MaxDigest = 24 * time.Hour
+	MaxDigest = 24 * time.Hour // window of a digest; if exceeded: mapping_invalid
 
-	MaxRecipients     = 50
-	MaxRecipientBytes = 254 // the maximum length of an email address (RFC 5321, 4.5.3.1.3)
+	MaxRecipients     = 50  // recipients or roles of a target; if exceeded: mapping_invalid
+	MaxRecipientBytes = 254 // size of a recipient; if exceeded: mapping_invalid. The longest email address (RFC 5321, 4.5.3.1.3).
 )
 
 // FieldError describes an invalid field. Field is a path such as "targets[0].recipients[1]".

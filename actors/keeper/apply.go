@@ -69,7 +69,7 @@ type DueResult struct {
 	Deadline   time.Time `json:"deadline,omitzero"`
 }
 
-// maxPrivateWeddings limits the weddings about which an owner can keep private copies.
+// maxPrivateWeddings limits the private copies of weddings that one owner has; if exceeded: further weddings are missing from the owner's calendar.
 const maxPrivateWeddings = 1000
 
 func (a *Apply) validate() error {

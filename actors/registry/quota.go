@@ -25,7 +25,7 @@ const (
 // On a small log, a percentage alone would leave too little.
 const minOwnerBytes = 128 << 10
 
-// agencyFactor is how many times more integrations and mappings an agency may have, because its contacts count too.
+// agencyFactor is the factor by which an agency may have more integrations and mappings, because its contacts count too; if exceeded: owner_limited.
 const agencyFactor = 20
 
 // OfTenant returns the agency that a tenant is, or "" if it is not an existing one.

@@ -19,10 +19,10 @@ const (
 // Limits on the stored data of one integration. They keep the memory for 100,000 integrations small, and are far
 // above what any vendor needs.
 const (
-	MaxNameBytes     = 128
-	MaxSettingsBytes = 16 << 10
-	MaxSecretBytes   = 8 << 10
-	MaxOwnerVars     = event.MaxChannelSegments // a pattern cannot capture more
+	MaxNameBytes     = 128                      // size of an integration's name; if exceeded: integration_invalid
+	MaxSettingsBytes = 16 << 10                 // size of an integration's settings; if exceeded: integration_invalid
+	MaxSecretBytes   = 8 << 10                  // size of an integration's secrets; if exceeded: secrets_invalid
+	MaxOwnerVars     = event.MaxChannelSegments // variables in an integration's owner; if exceeded: integration_invalid. A pattern cannot capture more.
 )
 
 // decodeIntegration decodes a stored integration. id is the ID in its key. A value that a newer release might

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// maxWrongValues is how many different wrong values a caller can compare with one secret in a day, on each node.
+// maxWrongValues limits the wrong values that a caller compares with one secret, per day and node; if exceeded: the secret counts as changed.
 const maxWrongValues = 5
 
 // Unchanged returns the sorted names of the values that SetSecrets need not store, if in is stored first. The caller, which by

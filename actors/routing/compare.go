@@ -17,8 +17,8 @@ import (
 
 // Limits on the details in a comparison. Its counts are always complete.
 const (
-	maxDifferences = 100
-	maxPatchBytes  = 4 << 10
+	maxDifferences = 100     // differences in a comparison of mappings; if exceeded: the others are left out
+	maxPatchBytes  = 4 << 10 // size of one such difference; if exceeded: only its size is reported
 )
 
 // Comparison describes how deliveries would change if a mapping were stored.

@@ -52,7 +52,7 @@ func (w *Wedding) acceptWarning(id string) bool {
 	return false
 }
 
-// maxAccepted limits the dismissed warnings.
+// maxAccepted limits the dismissed warnings of a run sheet; if exceeded: conflict_unknown.
 const maxAccepted = 2 * facts.MaxItems
 
 // forgetAccepted forgets the dismissed warnings that no longer apply, so that they are shown if they arise again.

@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// defaultPatience is longer than a leader election, which was measured at 4.6 to 8.2 s.
+// defaultPatience limits the time that a write waits for an unavailable log; if exceeded: log_unavailable. Leader elections took 4.6 to 8.2 s.
 const defaultPatience = 15 * time.Second
 
 // Config sets the location and size limits of the log. It needs one of Dir, URL, or a Cluster with Servers.

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// maxUnderway limits the messages that are published but not yet acknowledged. Further callers block. A
-	// higher limit would not be faster, and on a slow disk messages would exceed AckTimeout.
+	// maxUnderway limits the writes that are not yet acknowledged; if exceeded: the others wait, and then get log_unavailable. A higher limit
+	// would not be faster, and on a slow disk messages would exceed AckTimeout.
 	maxUnderway = 1024
 	// AckTimeout is the recommended time to wait for an acknowledgement, regardless of the caller's context. A
 	// Publisher may wait up to one second longer. A leader that has stopped or is cut off never responds, and

@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	// MaxWaiting is how many writes may wait while the log is unavailable. Further writes fail immediately.
+	// MaxWaiting limits the writes that wait while the log is unavailable; if exceeded: log_unavailable, immediately.
 	MaxWaiting = 8192
-	// MaxWaitingBytes limits the total size of the waiting writes.
+	// MaxWaitingBytes limits the total size of the writes that wait for the log; if exceeded: log_unavailable, immediately.
 	MaxWaitingBytes = 64 << 20
 	// TryTimeout is how long an attempt waits before it may be repeated, because a stopped leader never responds.
 	TryTimeout = time.Second

@@ -21,8 +21,8 @@ const MinKeyBytes = 20
 
 // Limits on a key's name and channel patterns.
 const (
-	maxName     = 64
-	maxChannels = 32
+	maxName     = 64 // size of an API key's name; if exceeded: key_spec_invalid
+	maxChannels = 32 // channel patterns of an API key; if exceeded: key_spec_invalid
 )
 
 // Key describes an API key, or a person. It does not include the secret.

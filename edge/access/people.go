@@ -178,8 +178,8 @@ func (p *People) Link(ctx context.Context, by *Caller, id string) ([]Entrance, e
 // Limits on sign-in codes, across all nodes. They allow 25 guesses an hour at an address's codes of eight digits.
 const (
 	CodeAge      = 15 * time.Minute
-	codeTries    = 5
-	codesPerHour = 5
+	codeTries    = 5 // tries for a sign-in code; if exceeded: the code no longer works
+	codesPerHour = 5 // sign-in codes for one address, per hour; if exceeded: status 429
 )
 
 // ErrTooManyCodes means that an hourly limit on sign-in codes has been reached.

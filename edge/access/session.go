@@ -21,12 +21,12 @@ import (
 // SessionAge is how long a session lasts.
 const SessionAge = 12 * time.Hour
 
-// maxSessions limits the concurrent sessions of one key or guest. Starting another one ends the session that
-// is closest to expiry.
+// maxSessions limits the admin sessions of one key or person, and the portal sessions of one supplier; if exceeded: the session that is
+// closest to expiry ends.
 const maxSessions = 100
 
-// maxTenantSessions limits the sessions and links that all keys of one tenant have started, in the same way. A
-// bound key could otherwise invite any number of guests by adding variables to its owner.
+// maxTenantSessions limits the sessions and portal links that an owner's keys have started; if exceeded: the one that is closest to expiry
+// ends. A bound key could otherwise invite any number of guests by adding variables to its owner.
 const maxTenantSessions = 500
 
 // sessionPrefix begins the bucket key of a session. The rest is the hash of its token.

@@ -19,8 +19,8 @@ import (
 
 // Limits on the bytes buffered for unauthenticated senders, in total and per address.
 const (
-	maxStrange     = 64 << 20
-	maxStrangeEach = maxStrange / 4
+	maxStrange     = 64 << 20       // total bytes of memory for unauthenticated requests; if exceeded: strangers_limited
+	maxStrangeEach = maxStrange / 4 // bytes of memory for one address's unauthenticated requests; if exceeded: strangers_limited
 )
 
 // Strangers limits the memory used by requests and messages whose senders have not authenticated yet. All

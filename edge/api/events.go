@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/edge/service/visible"
 )
 
-// maxPublished limits the events in one request, counting each event once per channel.
+// maxPublished limits the events in one "POST /api/events", counted once for each channel; if exceeded: field_invalid.
 const maxPublished = 1000
 
 // newEvent is an event for several channels.

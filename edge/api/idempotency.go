@@ -36,9 +36,9 @@ const (
 	keepTimeout    = 20 * time.Second // longer than the log's own write timeout
 	forgetTimeout  = 2 * time.Second  // short, because the request has already failed
 	abandonedAfter = time.Minute      // longer than any write, so its handler must have died
-	maxOnceBody    = 1 << 20          // the same as huma's limit
-	maxKeptAnswer  = 512 << 10        // fits the response to the largest publish request
-	maxIdempotency = 255
+	maxOnceBody    = 1 << 20          // size of an API request's body; if exceeded: body_too_large. The same as huma's limit.
+	maxKeptAnswer  = 512 << 10        // size of the response stored for an "Idempotency-Key"; if exceeded: answer_not_kept for a repeat. Fits the largest publish.
+	maxIdempotency = 255              // size of an "Idempotency-Key"; if exceeded: field_invalid
 )
 
 // Answers stores the responses to idempotent requests. [*buckets.Bucket] implements it.

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wording/custom"
 )
 
-// maxBytes is the size limit of a schema or an example.
+// maxBytes limits the size of an event type's schema or example; if exceeded: field_invalid.
 const maxBytes = 64 << 10
 
 // Type describes an event type.
@@ -135,7 +135,7 @@ func validate(schema *jsonschema.Schema, payload any) error {
 	return errors.New(strings.Join(reasons(invalid, nil), "; "))
 }
 
-// maxReasons is the most violations that one error lists.
+// maxReasons limits the schema violations that one error lists; if exceeded: the others are left out.
 const maxReasons = 5
 
 // reasons appends each violation in e, with its location, to all.

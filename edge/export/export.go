@@ -15,9 +15,9 @@ import (
 const (
 	// PageSize is the number of items to request at a time. It is the most that the API returns.
 	PageSize = 1000
-	// MaxRows is the maximum number of rows in an export. A spreadsheet holds only slightly more.
+	// MaxRows limits the rows in a CSV export; if exceeded: exit code 1, or an aborted download. A spreadsheet holds only slightly more.
 	MaxRows = 1_000_000
-	// MaxTime is how long an export may take.
+	// MaxTime limits the duration of a CSV export; if exceeded: exit code 1, or an aborted download.
 	MaxTime = 10 * time.Minute
 )
 

@@ -260,8 +260,8 @@ func (im *contactImporter) previewRow(ctx context.Context, row contactfile.Row) 
 
 // The limits in the schema of a contact.
 const (
-	maxContactName = 200
-	maxContactRole = 80
+	maxContactName = 200 // characters of an imported supplier's name; if exceeded: the row is reported as a mistake
+	maxContactRole = 80  // characters of an imported supplier's role; if exceeded: the cell is reported as a mistake
 )
 
 // ownerOf returns the supplier that a row is. It notes why if the row must be left out.

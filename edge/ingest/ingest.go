@@ -45,7 +45,7 @@ type Config struct {
 	Upgrade *upgrade.Gate
 }
 
-// maxAhead is how far OccurredAt may be in the future.
+// maxAhead limits the time by which "occurredAt" can be in the future; if exceeded: occurred_at_invalid.
 const maxAhead = 24 * time.Hour
 
 // earliest is the lower limit for OccurredAt. An earlier time indicates a wrong unit or an unset clock.

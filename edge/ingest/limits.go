@@ -9,11 +9,11 @@ import (
 // Limits restricts the size and shape of a payload. A zero field takes its default.
 type Limits struct {
 	Bytes       int // total size; default event.MaxPayloadBytes
-	Depth       int // nesting of objects and arrays; default 16
-	Keys        int // total across all objects; default 1000
-	Elements    int // total across all arrays; default 10,000
-	KeyBytes    int // size of one key; default 256
-	StringBytes int // size of one string; default 64 KiB
+	Depth       int // nesting depth of objects and arrays; default 16; if exceeded: payload_too_deep
+	Keys        int // total keys in all objects; default 1000; if exceeded: payload_too_wide
+	Elements    int // total elements in all arrays; default 10,000; if exceeded: payload_too_many_elements
+	KeyBytes    int // size of a key; default 256; if exceeded: payload_key_too_long
+	StringBytes int // size of a string; default 64 KiB; if exceeded: payload_string_too_long
 }
 
 // WithDefaults returns the limits with zero fields filled in.
@@ -27,7 +27,7 @@ func (l Limits) WithDefaults() Limits {
 	return l
 }
 
-// roomAround is how many bytes a request body may have in addition to its payload.
+// roomAround limits the size of a published event's body, excluding the payload; if exceeded: body_too_large.
 const roomAround = 4 << 10
 
 // Around returns the limits for a request body that wraps one payload. Zero fields take their defaults.

@@ -21,8 +21,8 @@ const (
 	// appendEvents is the number of events after which an append takes no further broadcast, so that other
 	// publishers on these channels do not wait long.
 	appendEvents = 128
-	// maxAppendBytes limits the payloads of one append. A larger broadcast is split, and then has a common order
-	// only within each part.
+	// maxAppendBytes limits the size of an event's payload times the number of its channels; if exceeded: it is stored in parts, and has the same
+	// order on its channels only within each part.
 	maxAppendBytes = 8 << 20
 )
 

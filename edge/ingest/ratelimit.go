@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-const defaultPerSecond = 1000
+const defaultPerSecond = 1000 // events per second from one API key or WebSocket user (setting http.publishRate); if exceeded: publish_limited
 
 // rateLimiter limits each sender's events per second. It stops a runaway sender from starving the others. Rejected events do
 // not count toward the limit.

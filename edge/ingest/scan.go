@@ -164,7 +164,7 @@ func (s *scanner) object() *Reject {
 	})
 }
 
-// maxScheduleKeys is the number of keys in a wedding's schedule that do not count toward the limit.
+// maxScheduleKeys limits the keys in a "schedule" list that do not count toward the payload's limit; if exceeded: further keys count.
 const maxScheduleKeys = 2500
 
 // schedule reads the first list with that name.

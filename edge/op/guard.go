@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// MaxWork is an operation's default time limit.
+	// MaxWork limits the time to process a request, unless its operation has its own limit; if exceeded: log_unavailable.
 	MaxWork = 20 * time.Second
 	// LogWait is the timeout for status queries to the log. It is short because admins need a response most when
 	// the log is down.

@@ -10,7 +10,7 @@ import (
 
 const (
 	removeContact = "remove_contact"
-	// maxFarewellWait is how long the removal of a contact waits for the supplier's last messages.
+	// maxFarewellWait limits the time that a mirrored contact's removal waits for the supplier's last messages; if exceeded: it is removed.
 	maxFarewellWait = 24 * time.Hour
 )
 

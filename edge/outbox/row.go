@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// maxRowBytes limits a row's event as text. It leaves room for the channels beside the largest payload.
+	// maxRowBytes limits the size of a row's event, as text; if exceeded: the row is set aside. The largest payload fits with its channels.
 	maxRowBytes = 2 * event.MaxPayloadBytes
-	// maxChannels limits the channels of a row, like those of a request to the API.
+	// maxChannels limits the channels of a row's event; if exceeded: the row is set aside. The API has the same limit.
 	maxChannels = 1000
 )
 

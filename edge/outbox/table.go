@@ -17,7 +17,7 @@ var Schema string
 
 const (
 	batchRows     = 256
-	maxChangeRows = 2000             // a larger change takes effect in parts
+	maxChangeRows = 2000             // writes of one transaction to one wedding; if exceeded: they take effect in parts
 	batchBytes    = 4 << 20          // a batch ends with the row that exceeds this size
 	queryTimeout  = 15 * time.Second // limits connecting and each statement
 	settleGrace   = time.Second      // how long a reader that stops waits for its last deletion

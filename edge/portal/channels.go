@@ -14,8 +14,8 @@ import (
 
 const (
 	grantPrefix = "portal-channels."
-	// maxAddedOwners limits the owners that one tenant's keys create by adding variables to their own. Each of
-	// them has a grant and a calendar, which would otherwise fill the log's configuration.
+	// maxAddedOwners limits the portal owners that an owner's keys create by adding variables to their own; if exceeded: owner_limited. Each has a
+	// grant and a calendar, which would otherwise fill the log's configuration.
 	maxAddedOwners = 100
 )
 

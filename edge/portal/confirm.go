@@ -22,7 +22,7 @@ const (
 	linkPath = "/c/"
 	// linkKeptFor is how long after a wedding its confirmation pages can still be read.
 	linkKeptFor = 30 * 24 * time.Hour
-	// badLinksPerMinute is the number of invalid links from one address that get a 404 rather than a 429.
+	// badLinksPerMinute limits the invalid confirmation links, per address and minute; if exceeded: refusals_limited instead of 404.
 	badLinksPerMinute = 60
 	linkTimeout       = 20 * time.Second
 )

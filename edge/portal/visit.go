@@ -21,7 +21,7 @@ import (
 const (
 	sessionCookie = "wedsync_portal"
 	enterPath     = "/portal/enter"
-	maxForm       = 64 << 10 // bytes
+	maxForm       = 64 << 10 // size of a form sent from the portal; if exceeded: body_too_large
 )
 
 // visit is a request from a guest with a valid session.

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	maxListedWeddings = 1000 // per calendar; the latest are listed
+	maxListedWeddings = 1000 // weddings in one calendar; if exceeded: the earliest are left out
 	weddingsAtOnce    = 16   // concurrent imports
 )
 

@@ -101,9 +101,9 @@ type Config struct {
 	// Decode, if it is set, decodes a verified webhook in place of its receiver, and withholds the echoes of deliveries.
 	Decode func(context.Context, *event.Integration, contract.Receiver, *contract.Inbound) (contract.Reception, error)
 
-	MaxBytes          int // maximum body size; default 3 MiB, the largest that any vendor sends
-	PerHour           int // verified webhooks per hour and integration, unless it or its vendor sets a limit; default 1000
-	RefusalsPerMinute int // rejected webhooks per minute and source address that get a full response and audit record; default 60
+	MaxBytes          int // size of a body; default 3 MiB, the largest that any vendor sends; if exceeded: body_too_large
+	PerHour           int // an integration's verified webhooks per hour (settings delivery.webhooksPerHour, limits.webhooksPerHour); default 1000; if exceeded: rate_limited
+	RefusalsPerMinute int // rejected webhooks that are audited, per address and minute; default 60; if exceeded: refusals_limited
 
 	// Source returns the client address of a request. The default is the connection's remote address, so a node
 	// behind a proxy must override it.

@@ -34,15 +34,15 @@ type Handler struct {
 	channel  ingest.Limits           // for the body of a channel event
 }
 
-// handleTimeout limits one webhook. It exceeds the log's own append timeout.
+// handleTimeout limits the time to process a webhook; if exceeded: log_unavailable. It is longer than the log's own append timeout.
 const handleTimeout = 20 * time.Second
 
 // Limits on a webhook's JSON body, checked before decoding. Batches need many keys and elements, but no vendor
 // nests even half this deep.
 const (
-	maxDepth    = 24
-	maxKeys     = 100_000
-	maxElements = 100_000
+	maxDepth    = 24      // nesting depth of objects and arrays; if exceeded: payload_too_deep
+	maxKeys     = 100_000 // total keys in all objects; if exceeded: payload_too_wide
+	maxElements = 100_000 // total elements in all arrays; if exceeded: payload_too_many_elements
 )
 
 // New returns a handler, or an error if a required field is missing. The caller must call Close when done.

@@ -20,12 +20,12 @@ import (
 )
 
 const (
-	// maxKeptBytes limits the body of a webhook that becomes a dead letter.
+	// maxKeptBytes limits the size of a webhook that is kept as a dead letter; if exceeded: it is not kept.
 	maxKeptBytes = 1 << 20
-	// keptBytesPerDay limits the dead letters that a node adds for an integration's refused webhooks, and again for those with
-	// unknown names. Failed deliveries need the room too.
+	// keptBytesPerDay limits the bytes of an integration's refused webhooks that a node keeps per day, and again of those with unknown names; if
+	// exceeded: the others are not kept. Failed deliveries need the room too.
 	keptBytesPerDay = 8 << 20
-	// samplesPerDay limits the dead letters that a node adds for each of an integration's unknown names.
+	// samplesPerDay limits the webhooks that a node keeps per day for each unknown type or field of an integration; if exceeded: no more are kept.
 	samplesPerDay = 200
 )
 

@@ -12,7 +12,7 @@ import (
 // A mail with a photo is larger than any other webhook, and providers repeat a refused one for days. Its words come
 // before its attachments, and the provider's other fields may come after them, so its middle is left out.
 const (
-	maxMailBytes  = 128 << 20
+	maxMailBytes  = 128 << 20 // size of an inbound mail, of which only the beginning and the end are read; if exceeded: body_too_large
 	mailTailBytes = 64 << 10
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// maxMessages limits the messages in one webhook. WhatsApp sends the largest batches, with up to 1,000 messages
+// maxMessages limits the messages in one webhook; if exceeded: webhook_too_many_messages. WhatsApp sends the largest batches, with up to 1,000
 // (developers.facebook.com/docs/graph-api/webhooks/getting-started, "updates are aggregated").
 const maxMessages = 1000
 

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/internal/bound"
 )
 
-// maxRPCAnswer limits the size of the application's response.
+// maxRPCAnswer limits the size of the application's response to an RPC call; if exceeded: ErrInternal.
 const maxRPCAnswer = 1 << 20
 
 // applicationResponse is the application's response to any request, in the format of Centrifugo's proxies

@@ -24,13 +24,13 @@ import (
 // minKeyBytes is the size of SHA-256's output.
 const minKeyBytes = 32
 
-// maxUserBytes limits the sub claim, which becomes part of an event's source.
+// maxUserBytes limits the size of the token's "sub"; if exceeded: CloseInvalidToken. The claim becomes part of an event's source.
 const maxUserBytes = 128
 
-// maxInfoBytes limits the info claim, which is sent to every client that can see the channel's presence.
+// maxInfoBytes limits the size of the token's "info"; if exceeded: CloseInvalidToken. Every client that sees the channel's presence gets it.
 const maxInfoBytes = 1 << 10
 
-// maxPatterns limits the patterns in one claim, because each subscription may be checked against all of them.
+// maxPatterns limits the channel patterns in one claim of the token; if exceeded: CloseInvalidToken. A subscription may be checked against all.
 const maxPatterns = 1000
 
 // inMilliseconds is the date from which a token has the wrong unit. As seconds it is after the year 9999, and as milliseconds in 2001.

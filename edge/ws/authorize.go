@@ -12,7 +12,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// askTimeout limits an authorization request to the application. It is shorter than the SDKs' reply timeout.
+// askTimeout limits the time for the application to authorize a client or a subscription; if exceeded: ErrInternal. The SDKs wait longer.
 const askTimeout = 3 * time.Second
 
 // forwardedHeaders are the client's request headers that the application may need to identify the user.

@@ -104,18 +104,18 @@ type Config struct {
 
 	// PingInterval is the time between pings; default 25 s. It must be a whole number of seconds.
 	PingInterval time.Duration
-	// PongTimeout is how long the server waits for a pong; default 8 s. It must be shorter than PingInterval.
+	// PongTimeout limits the time to respond to a ping; default 8 s; if exceeded: CloseNoPong. It must be shorter than PingInterval.
 	PongTimeout time.Duration
-	// ConnectTimeout limits how long a new connection may take to send its connect command, and how long writing
-	// the handshake response may take; default 10 s.
+	// ConnectTimeout limits the time to send the connect command; default 10 s; if exceeded: CloseConnectTimeout. It also limits how long writing
+	// the handshake response may take.
 	ConnectTimeout time.Duration
-	// CommandTimeout limits how long a command waits for the log. The default, 20 s, is longer than the log's
-	// own publish timeout.
+	// CommandTimeout limits the time that a command waits for the log; default 20 s; if exceeded: ErrInternal. The default is longer than the
+	// log's own publish timeout.
 	CommandTimeout time.Duration
-	// NodeTimeout limits requests to other nodes, such as those for presence. The default, 3 s, is shorter than
-	// the SDKs' reply timeout.
+	// NodeTimeout limits the time for other nodes to respond, as to "presence"; default 3 s; if exceeded: their clients are left out. The default
+	// is shorter than the SDKs' reply timeout.
 	NodeTimeout time.Duration
-	// ExpiryGrace is how long after its token's expiry a connection may still refresh it; default 25 s.
+	// ExpiryGrace limits the time to refresh a token after it has expired; default 25 s; if exceeded: CloseExpired.
 	ExpiryGrace time.Duration
 	// CheckInterval is how often the server checks the log for live entries that it missed; default 2 s.
 	CheckInterval time.Duration
@@ -129,29 +129,29 @@ type Config struct {
 	// clients immediately.
 	DrainTime time.Duration
 
-	// MaxTokenAge is the lifetime of a token without an exp claim, counted from its iat; default 24 h.
+	// MaxTokenAge limits the age of a token that has "iat" but no "exp" (setting ws.maxTokenAge); default 24 h; if exceeded: ErrTokenExpired.
 	MaxTokenAge time.Duration
 
-	MaxConnections int // default 20,000; further connections get status 503
-	// MaxPerAddress and MaxPerUser limit the connections of one IP address and of one user; default 0,
-	// unlimited. An address over its limit gets status 429. A user over the limit loses the oldest connection,
-	// with CloseUserLimit.
-	MaxPerAddress, MaxPerUser int
+	MaxConnections int // clients per node (setting ws.maxClients); default 20,000; if exceeded: too_many_clients
+	// MaxPerAddress limits the clients per IP address (setting ws.maxPerAddress); default 0, unlimited; if exceeded: too_many_connections_of_address.
+	MaxPerAddress int
+	// MaxPerUser limits the clients per user (setting ws.maxPerUser); default 0, unlimited; if exceeded: CloseUserLimit for the oldest.
+	MaxPerUser int
 	// TrustedProxies are the proxies whose X-Forwarded-For header is trusted for the client's address.
 	TrustedProxies []netip.Prefix
 
-	MaxSubscriptions int // per client; default 256; further subscriptions get ErrLimitExceeded
-	MaxMessageBytes  int // per incoming message; default 512 KiB; a larger message causes CloseMessageSize
-	// QueueBytes limits one client's send queue; default 1 MiB, at least 4 KiB. On overflow the connection is
-	// closed with CloseSlow. An empty queue accepts a single frame of any size.
+	MaxSubscriptions int // subscriptions per client (setting ws.maxSubscriptions); default 256; if exceeded: ErrLimitExceeded
+	MaxMessageBytes  int // size of a client's message (setting ws.maxMessage); default 512 KiB; if exceeded: CloseMessageSize
+	// QueueBytes limits the bytes queued for a slow client (setting ws.clientBuffer); default 1 MiB, at least 4 KiB; if exceeded: CloseSlow, but
+	// an empty queue accepts one message of any size.
 	QueueBytes int
-	// MaxRecover limits the publications in a recovery or history reply; default 1000. A client that missed more
-	// receives them as pushes after the reply.
+	// MaxRecover limits the events in a recovery or history reply; default 1000; if exceeded: the other missed events follow the reply, and
+	// history needs further calls.
 	MaxRecover int
-	// MaxRecoverBytes limits the size of those replies; default 1 MiB.
+	// MaxRecoverBytes limits the size of a recovery or history reply; default 1 MiB; if exceeded: as for the number of its events.
 	MaxRecoverBytes int
-	// MaxPresent limits the clients in a channel's presence list, across all nodes; default 2,000. For larger
-	// channels only the counts are available.
+	// MaxPresent limits the clients in a channel's presence list, on all nodes; default 2,000; if exceeded: ErrLimitExceeded, and only the counts
+	// are available.
 	MaxPresent int
 
 	Registerer prometheus.Registerer // if nil, metrics are not exported

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// maxBuffered limits the bytes that a feed buffers while it repairs a gap. Beyond that, its subscribers must
-// resubscribe and recover. It also limits the inbox, where an overflow becomes a gap.
+// maxBuffered limits the bytes of live events that are buffered while a channel's missed events are read; if exceeded:
+// UnsubscribeInsufficient. It also limits the inbox, where an overflow becomes a gap.
 const maxBuffered = 16 << 20
 
 // A gap is read up to repairTries times, with a backoff that starts at repairPause. Retries are needed because

@@ -23,9 +23,9 @@ const (
 	// jwksAgain is the minimum time between fetches, so that tokens with unknown key IDs cannot flood the key
 	// server.
 	jwksAgain = 10 * time.Second
-	// jwksTimeout limits one fetch, and therefore how long a client waits for it.
+	// jwksTimeout limits the time to fetch the JWKS document; if exceeded: ErrInternal, or token_unverified for an event stream.
 	jwksTimeout = 5 * time.Second
-	// maxJWKSBytes bounds the document.
+	// maxJWKSBytes limits the size of the JWKS document; if exceeded: ErrInternal.
 	maxJWKSBytes = 256 << 10
 )
 

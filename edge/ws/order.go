@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// reorderTimeout is how long messages wait for a missing one. It is shorter than the SDKs' reply timeout.
+	// reorderTimeout limits the time that commands over HTTP wait for an earlier one; if exceeded: ErrBadRequest for an overtaken publish. The SDKs wait longer.
 	reorderTimeout = 2 * time.Second
 	// reorderWindow is how far a command's ID can be ahead and still wait for the earlier IDs.
 	reorderWindow = 1024

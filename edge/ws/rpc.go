@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// maxMethodBytes limits the name of an RPC method.
+	// maxMethodBytes limits the size of an RPC method's name; if exceeded: ErrBadRequest.
 	maxMethodBytes = 256
-	// maxCalls limits one client's concurrent RPC calls.
+	// maxCalls limits the concurrent RPC calls of one client; if exceeded: ErrLimitExceeded.
 	maxCalls = 16
 )
 

@@ -26,7 +26,7 @@ func ReadButton(payload string) (s contract.Signal, ok bool) {
 
 // CheckChallenge returns the reason why a challenge is not safe to echo, or "".
 func CheckChallenge(s string) string {
-	const maxChallenge = 512
+	const maxChallenge = 512 // size of a verification challenge; if exceeded: webhook_undecodable
 	if s == "" || len(s) > maxChallenge {
 		return "must be 1 to 512 bytes long"
 	}

@@ -51,7 +51,7 @@ func SignedBy(keys []event.Secret, with func() hash.Hash, signatures [][]byte, p
 // Limits on the signatures of a webhook.
 const (
 	SignatureTolerance = 5 * time.Minute // in the past or the future
-	MaxSignatures      = 16              // the most signatures checked per webhook
+	MaxSignatures      = 16              // signatures that are checked per webhook; if exceeded: signature_invalid
 )
 
 // SecretPrefix begins a secret of Standard Webhooks.

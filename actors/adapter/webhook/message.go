@@ -27,8 +27,8 @@ const (
 
 // The lengths of the fields, in characters. The text fits into the common chats even if each character is escaped.
 const (
-	maxSubject     = 200
-	maxMessageText = 2000
+	maxSubject     = 200  // characters of message.subject in a webhook's body; if exceeded: it is shortened
+	maxMessageText = 2000 // characters of message.text in a webhook's body; if exceeded: it is shortened
 )
 
 func messageSettings() []contract.Field {

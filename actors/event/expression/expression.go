@@ -27,8 +27,8 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("line %d, column %d, at %q: %s", e.Line, e.Column, e.Text, e.Reason)
 }
 
-// maxNodes limits the size of an expression's syntax tree. Each node is evaluated at most once, except in loops,
-// which are charged to the work budget.
+// maxNodes limits the nodes of an expression's syntax tree; if exceeded: mapping_invalid. Each node is evaluated at most once, except in
+// loops, which are charged to the work budget.
 const maxNodes = 500
 
 // maxReason limits the length of Error.Reason, in characters.

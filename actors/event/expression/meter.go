@@ -18,12 +18,12 @@ import (
 // Limits on evaluating all expressions of one mapping for one event. They do not depend on elapsed time, so an
 // event gives the same result on every machine and in every attempt.
 const (
-	// workBudget is measured in bytes of text examined. Spending all of it took up to 80 ms in benchmarks.
+	// workBudget limits the work of a mapping's expressions per event, in bytes examined (up to about 80 ms); if exceeded: expression_failed.
 	workBudget = 4 << 20
-	// memoryBudget is expr's limit on the elements and the bytes of text that one expression creates. It leaves room for
-	// 100,000 elements beside two strings of maxText.
+	// memoryBudget limits the elements and bytes of text that one expression creates; if exceeded: expression_failed. It leaves room for 100,000
+	// elements beside two strings of maxText.
 	memoryBudget = 625_000
-	// maxText limits the length of a string that an expression builds, in bytes.
+	// maxText limits the size of a string that an expression builds; if exceeded: expression_failed.
 	maxText = 256 << 10
 )
 
@@ -268,7 +268,7 @@ func count(n ast.Node) int {
 	return int(c)
 }
 
-// maxRegexp limits the number of instructions in a regular expression. Matching may run each one for each byte.
+// maxRegexp limits the instructions of a regular expression; if exceeded: mapping_invalid. Matching may run each one for each byte.
 const maxRegexp = 1000
 
 func regexpSize(pattern string) (int, error) {

@@ -20,7 +20,7 @@ import (
 const (
 	tombstonesKey = "tombstones" // in the "config" bucket
 	tombstoneLife = 90 * 24 * time.Hour
-	maxTombstones = 4000
+	maxTombstones = 4000 // erased IDs and addresses that an older row cannot bring back; if exceeded: the oldest are forgotten
 )
 
 // Tombstones says when couples and people were erased, so that what was written earlier does not bring them back. It has only hashes of

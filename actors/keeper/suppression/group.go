@@ -15,7 +15,7 @@ import (
 // deletion marker reveals an erased address, and no sender of webhooks can add keys without limit.
 const (
 	keyPrefix       = "unreachable."
-	maxGroupEntries = 200
+	maxGroupEntries = 200 // unreachable addresses in each of 256 groups, or on an owner's accounts; if exceeded: the oldest bounce, or else opt-out, is forgotten
 )
 
 // entry says why an address is unreachable.

@@ -10,7 +10,7 @@ import (
 // The default and the maximum number of actors in a list. The maximum fits in one response between nodes.
 const (
 	defaultListed = 50
-	maxListed     = 500
+	maxListed     = 500 // actors in one list; if exceeded: field_invalid
 )
 
 // ActorQuery selects actors. Zero fields match every actor.

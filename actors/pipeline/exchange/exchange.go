@@ -21,7 +21,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/logops"
 )
 
-// MaxDetail limits the length of a stored vendor error message, in bytes.
+// MaxDetail limits the size of a vendor's error message; if exceeded: only its start is stored.
 const MaxDetail = 1 << 10
 
 // Service calls vendors. All fields but Tracer are required. Its methods may be called concurrently.

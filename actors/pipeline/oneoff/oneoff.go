@@ -26,7 +26,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/job"
 )
 
-// maxTestWait limits how long a test waits for a shared account's rate limit, and then for a call slot.
+// maxTestWait limits the time that a test or a code waits for an account's rate limit, and then for a call slot; if exceeded: the attempt fails.
 const maxTestWait = 3 * time.Second
 
 // Reasons why a test was not sent.

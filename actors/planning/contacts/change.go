@@ -26,7 +26,7 @@ var (
 )
 
 const (
-	maxAddresses = 10 // that a change may list
+	maxAddresses = 10 // addresses of a contact; if exceeded: field_invalid
 	maxReplaced  = 10 // former phone numbers of a contact
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
 )
 
-// maxFolders is how many folders of one mailbox are read.
+// maxFolders limits the folders of a mailbox, starting with the inbox, archive, junk and trash; if exceeded: the others are not read, with a warning.
 const maxFolders = 1000
 
 const inbox = "INBOX"

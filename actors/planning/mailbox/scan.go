@@ -18,8 +18,8 @@ import (
 
 const (
 	batchSize   = 100      // headers in one response
-	headerBytes = 64 << 10 // of a mail or a part
-	mailBytes   = 3 << 20  // as of a webhook; a mail's words come before its attachments
+	headerBytes = 64 << 10 // size of the header of a mail or a part; if exceeded: only its start is read
+	mailBytes   = 3 << 20  // size of a mail; if exceeded: only its start is read. Its words come before its attachments.
 
 	partsAsked = 5 // of each multipart
 	partDepth  = 3
@@ -28,7 +28,7 @@ const (
 // deliveryPrefix begins the Message-ID and the reference of each mail from wedsync.
 const deliveryPrefix = "dlv_"
 
-// maxSkipped is how many mails of one folder are stepped over. After that, the folder is read no further until some can be fetched.
+// maxSkipped limits the mails in one folder that cannot be fetched; if exceeded: later mail in it waits until some can be, with a warning.
 const maxSkipped = 500
 
 // restFor is how long a mail is left alone after it has ended two sessions.

@@ -21,7 +21,7 @@ import (
 // Limits on connecting, and on each command.
 const (
 	dialTimeout    = 10 * time.Second
-	commandTimeout = 2 * time.Minute
+	commandTimeout = 2 * time.Minute // time for one IMAP command; if exceeded: the connection is opened again
 	responseBytes  = 16 << 20
 )
 

@@ -167,7 +167,7 @@ func (c Checker) stalled(healths []event.Health) func(integration string) string
 	}
 }
 
-// maxPayloadBytes leaves room in the payload for the fields that a mapping adds.
+// maxPayloadBytes limits the size of a wedding.preflight event; if exceeded: the least serious problems are only counted. A mapping can still add fields.
 const maxPayloadBytes = 128 << 10
 
 // Publish publishes a preflight as the event with the given ID.

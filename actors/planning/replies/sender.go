@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// maxReplyWeddings limits the stored weddings that are read to find the sender of one reply.
+// maxReplyWeddings limits the upcoming weddings on which one reply appears; if exceeded: it appears on the nearest, and a plain yes does not confirm.
 const maxReplyWeddings = 200
 
 // membership is a person's place in a wedding.

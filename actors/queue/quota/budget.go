@@ -23,9 +23,9 @@ import (
 const (
 	// budgetPrefix, followed by a hash of the tenant, is the key of an owner's budget counter.
 	budgetPrefix = "budget."
-	// maxTestsPerHour limits an owner's tests and verification codes through shared accounts in one clock hour.
+	// maxTestsPerHour limits the tests and verification codes through shared accounts, per clock hour; if exceeded: owner_limited.
 	maxTestsPerHour = 10
-	// maxResendsPerHour limits the requests that send an owner's systems something again in one clock hour. A run has one for each part.
+	// maxResendsPerHour limits the requests to send a delivery, 100 weddings or 300 events again, per clock hour; if exceeded: owner_limited.
 	maxResendsPerHour = 300
 	// chargesKept is the number of recent deliveries that a budget recognizes after a restart or takeover.
 	chargesKept = 512

@@ -28,7 +28,7 @@ const (
 	ViaCalendar = "calendar"
 )
 
-// MaxCommentChars is the length limit of an answer's comment.
+// MaxCommentChars limits the characters of the comment in an answer; if exceeded: field_invalid.
 const MaxCommentChars = 1000
 
 // Answer records a person's answer to the facts as they were at a version. It returns ErrNotFound if there is no such person, and

@@ -15,7 +15,7 @@ import (
 
 // The pace of a series of messages.
 const (
-	// PaceBurst is the number of messages in a row that are sent immediately.
+	// PaceBurst limits the messages in a row from one author to one person, or about one person's answers; if exceeded: later ones wait, and are combined.
 	PaceBurst = 5
 	// LongestPaceWait is the longest that a message waits. It is also the time after which one message is forgotten.
 	LongestPaceWait = time.Hour

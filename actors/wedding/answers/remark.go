@@ -50,14 +50,14 @@ const (
 )
 
 const (
-	maxPersonRemarks = 20
-	maxRemarks       = 300 // more than the number of people, so each keeps at least one
+	maxPersonRemarks = 20  // comments and replies that a wedding keeps for one person; if exceeded: read ones go first, and unread ones are then only counted
+	maxRemarks       = 300 // comments and replies of one wedding; if exceeded: the person with the most loses one. There are fewer people, so each keeps one.
 )
 
-// MaxRemarkChars is the length limit of a remark's text.
+// MaxRemarkChars limits the characters of a reply; if exceeded: it is cut, and its last line says so.
 const MaxRemarkChars = 20_000
 
-// maxRemarkBytes limits the total size of a wedding's remarks that are longer than a comment.
+// maxRemarkBytes limits the total size of a wedding's replies that are longer than a comment; if exceeded: the oldest are cut to that length, read ones first.
 const maxRemarkBytes = 256 << 10
 
 // shortenedNote ends a text that has been shortened.

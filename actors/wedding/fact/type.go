@@ -27,13 +27,13 @@ const (
 	List  Type = "list" // compact JSON
 )
 
-// MaxChars is the length limit of text.
+// MaxChars limits the characters of a wedding's name, place, room or layout; if exceeded: field_invalid.
 const MaxChars = 200
 
 const (
-	maxListBytes = 64 << 10
-	maxCount     = 1_000_000
-	firstYear    = 1971 // the zero times of programs are earlier
+	maxListBytes = 64 << 10  // size of a published "schedule" list; if exceeded: field_invalid, so use a run sheet's items for more
+	maxCount     = 1_000_000 // guest count and capacity; if exceeded: field_invalid
+	firstYear    = 1971      // the zero times of programs are earlier
 )
 
 // Read returns the value of a payload field. Its error completes a sentence that begins with the field's name.

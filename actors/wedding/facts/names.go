@@ -79,8 +79,8 @@ const Ceremony = "ceremony"
 
 // The limits of a run sheet.
 const (
-	MaxItems    = 250
-	MaxItemDays = 7 // before or after the wedding day
+	MaxItems    = 250 // items of a run sheet, and entries of a published list; if exceeded: field_invalid
+	MaxItemDays = 7   // days that an item can be before or after its wedding; if exceeded: field_invalid
 )
 
 // IsDecisive reports whether a fact says when or whether the wedding takes place.

@@ -22,5 +22,5 @@ type Problem struct {
 	Role   string    `json:"role,omitempty" doc:"For a vacancy, the role that nobody has any more."`
 }
 
-// MaxYearsAhead is how far ahead a wedding can be booked before its date looks like a typing error.
+// MaxYearsAhead limits the years until a wedding; if exceeded: the date is kept, but the wedding lists it as a likely typing error.
 const MaxYearsAhead = 5

@@ -102,7 +102,7 @@ func (fs Set) Proposed(name string) bool {
 	return f != nil && f.Dissent != nil && f.Dissent.Stamp.After(f.Current().Stamp) && !Same(name, f.Dissent.Value, fs.shown(name))
 }
 
-// MaxBookings limits the bookings of one wedding, each of which is a fact.
+// MaxBookings limits the bookings of one wedding; if exceeded: the wedding lists a problem. Each booking is a fact.
 const MaxBookings = 100
 
 // Ensure returns a fact, which it creates if necessary. It returns nil if there is no room for another booking.

@@ -57,7 +57,7 @@ type Notice struct {
 	News *event.News `json:"news,omitempty"` // for an update or a reminder, unless it is a repeat
 }
 
-const maxNotices = 300
+const maxNotices = 300 // unsent reminders and answers of one wedding; if exceeded: the person's oldest is dropped
 
 // Add numbers a notice and appends it. If the queue is full, it drops an older notice, preferably one about the same person.
 func (q Queue) Add(n Notice) {

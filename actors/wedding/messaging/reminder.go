@@ -33,7 +33,7 @@ type Reminders struct {
 	PerDay  int           // reminders that one person gets in a UTC day, across all weddings; default 6
 }
 
-const defaultPerDay = 6
+const defaultPerDay = 6 // reminders to one person per UTC day (setting reminders.perDay); if exceeded: it waits a day, or the planner is asked to call
 
 // WithDefaults returns the settings with each zero field set to its default.
 func (r Reminders) WithDefaults() Reminders {

@@ -16,7 +16,7 @@ type PreflightDay struct {
 	Problems  int    `json:"problems"`
 }
 
-// MaxPreflightDays is the furthest that a preflight looks ahead.
+// MaxPreflightDays limits the days that a preflight looks ahead; if exceeded: field_invalid.
 const MaxPreflightDays = 90
 
 // Preflight lists what needs attention before the upcoming weddings.

@@ -106,7 +106,7 @@ type Delay struct {
 }
 
 const (
-	maxDelayMinutes = 6 * 60
+	maxDelayMinutes = 6 * 60 // minutes by which a day runs late; if exceeded: field_invalid
 	// DelayWait is how long the messages about a delay wait for another adjustment.
 	DelayWait = 10 * time.Second
 	// LongestDelayWait is how long they wait at most, if the adjustments go on.

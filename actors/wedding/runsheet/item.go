@@ -21,9 +21,9 @@ import (
 
 // The limits of an item.
 const (
-	maxNoteChars = 500
-	maxItemRoles = 20
-	maxRoleChars = 80
+	maxNoteChars = 500 // characters of the note of an item or of a list's entry; if exceeded: field_invalid
+	maxItemRoles = 20  // roles of an item; if exceeded: field_invalid
+	maxRoleChars = 80  // characters of an item's role; if exceeded: field_invalid
 )
 
 const minutesPerDay = 24 * 60

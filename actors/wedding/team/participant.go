@@ -39,7 +39,7 @@ type Participant struct {
 	Misled string       `json:"misled,omitempty"` // the ID of a deleted duplicate; see Wedding.NoteMisled
 }
 
-// MaxParticipants limits the participants of one wedding, including the removed ones.
+// MaxParticipants limits the participants of one wedding, including removed ones; if exceeded: field_invalid, or a problem on the wedding if an event adds one.
 const MaxParticipants = 100
 
 // ChannelsOrDefault returns the participant's channels. A supplier who has none is reached on their dashboard.
@@ -91,7 +91,7 @@ func KeyOfSource(source string) string {
 	return strings.TrimPrefix(source, "api:")
 }
 
-// MaxWeddingChannels limits the channels of a wedding, and of each participant.
+// MaxWeddingChannels limits the channels of a wedding, and of each participant; if exceeded: further channels get no events from "PATCH".
 const MaxWeddingChannels = 16
 
 // AddChannels appends the channels that a list lacks, up to MaxWeddingChannels.

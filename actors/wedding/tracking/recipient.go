@@ -57,7 +57,7 @@ type Failure struct {
 	Reason  string        `json:"reason"`
 }
 
-// MaxWeddingRecipients limits the recipients that one wedding tracks.
+// MaxWeddingRecipients limits the recipients that one wedding tracks; if exceeded: deliveries to others are neither superseded nor corrected.
 const MaxWeddingRecipients = 200
 
 // detailsKept is the number of details whose values a recipient keeps.

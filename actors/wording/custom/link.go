@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// maxLink is the length of a link in bytes. A longer one would leave no room for the text in a WhatsApp template.
+// maxLink limits the size of a declared message's link; if exceeded: it is left out. A WhatsApp template would have no room for the text.
 const maxLink = 600
 
 // normalizeLink checks a link, which may be empty. It escapes the characters that would end it, or take effect, in a text.

@@ -14,7 +14,7 @@ const (
 	mib = 1 << 20
 	gib = 1 << 30
 
-	defaultMaxStore = 32 * gib
+	defaultMaxStore = 32 * gib // size of the log (setting log.maxStore); if exceeded: log_full
 	minStore        = 64 * mib
 
 	// least is the minimum size of a stream, and leastLeft covers the minimums of all streams except the weddings'
@@ -131,7 +131,7 @@ func SettingOf(part string) string {
 
 // Limits on messages.
 const (
-	// MaxMessage is large enough for a dead letter with both an event and a request body of the maximum size.
+	// MaxMessage limits the size of an entry; if exceeded: payload_too_large. A dead letter with the largest event and the largest request fits.
 	MaxMessage = 4 << 20
 	// EntryOverhead is an upper bound on what JetStream stores with a value, apart from the key.
 	EntryOverhead = 128

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// DigestSize is the maximum number of deliveries in one digest.
+// DigestSize limits the deliveries in one digest; if exceeded: several digests are sent, in order.
 const DigestSize = 256
 
 // Shard releases the scheduled deliveries of one shard, for its owner. Release and ReleaseDue must be called from only one

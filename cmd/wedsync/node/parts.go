@@ -328,5 +328,5 @@ func (n *Node) openServer(ctx context.Context) (err error) {
 	return nil
 }
 
-// otherConns is the number of connections allowed in addition to WebSocket clients.
+// otherConns limits the connections other than WebSocket clients; if exceeded: too_many_connections.
 const otherConns = 2000

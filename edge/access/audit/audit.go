@@ -38,7 +38,7 @@ type Config struct {
 	Metrics prometheus.Registerer // optional
 }
 
-const defaultQueue = 8192
+const defaultQueue = 8192 // queued audit records; if exceeded: further ones appear only in the node's log output
 
 // retryAfter is how long a writer waits before it retries a failed write.
 const retryAfter = 500 * time.Millisecond

@@ -18,9 +18,9 @@ import (
 
 // Limits on the input.
 const (
-	MaxBytes     = 2 << 20
-	maxRows      = 2000      // that are not empty
-	maxTextBytes = 256 << 10 // in the cells that are read
+	MaxBytes     = 2 << 20   // size of a pasted or imported run sheet; if exceeded: field_invalid
+	maxRows      = 2000      // lines of a pasted or imported run sheet that are not empty; if exceeded: field_invalid
+	maxTextBytes = 256 << 10 // size of the text in a run sheet's first 30 columns, which are those that are read; if exceeded: field_invalid
 	columnsRead  = 30
 )
 

@@ -8,7 +8,7 @@ import (
 
 // Limits on the contents of a table. A small file can describe a very large table, so the file size is not enough.
 const (
-	maxColumns   = 1000
+	maxColumns   = 1000      // columns of an imported file; if exceeded: the file is refused
 	maxCells     = 5_000_000 // counted up to the last value of each row
 	maxCellBytes = 64 << 10
 	maxTextBytes = 64 << 20 // in all cells; a workbook stores repeated text only once

@@ -17,10 +17,10 @@ import (
 
 // Limits on a table.
 const (
-	MaxBytes    = 32 << 20 // file size
-	MaxUnpacked = 64 << 20 // uncompressed size of an Excel file
-	MaxRows     = 100_000
-	maxErrors   = 20 // errors reported at a time
+	MaxBytes    = 32 << 20 // size of an imported file; if exceeded: the file is refused
+	MaxUnpacked = 64 << 20 // size of an imported Excel file when it is uncompressed; if exceeded: the file is refused
+	MaxRows     = 100_000  // rows of an imported file; if exceeded: the file is refused
+	maxErrors   = 20       // errors reported at a time
 )
 
 // Schema describes a kind of table. Every table can also have the parts of a name; see [Record.Name].

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// maxDays limits the days of a range that a question offers.
+// maxDays limits the days in a range of dates that an import offers as the wedding's; if exceeded: a later day must be entered in the file.
 const maxDays = 14
 
 // askForDay returns the day of the wedding in a range of dates. A wedding weekend often starts before the ceremony.

@@ -36,10 +36,10 @@ func (e shortError) Error() string { return Message(e.cause.Error()) }
 func (e shortError) Unwrap() error { return e.cause }
 
 const (
-	// maxNumberBytes is longer than any number that a program needs.
+	// maxNumberBytes limits the size of a number; if exceeded: payload_number_too_long. No program needs longer ones.
 	maxNumberBytes = 128
-	// maxExponent is well beyond the range of float64. Schemas compute with exact values, so their cost grows
-	// with the exponent.
+	// maxExponent limits the positive or negative exponent of a number, also in an event type's schema and example; if exceeded:
+	// payload_number_too_long. Schemas compute with exact values, so their cost grows with the exponent.
 	maxExponent = 999
 )
 

@@ -72,7 +72,7 @@ func (svc *Service) history(ctx context.Context, in *HistoryInput) (*History, er
 	return &out, nil
 }
 
-// maxHistoryBytes is the approximate size limit of the events in one response.
+// maxHistoryBytes limits the size of the events in a page of history, approximately; if exceeded: the page ends early.
 const maxHistoryBytes = 4 << 20
 
 // historyPage is the number of events per read.

@@ -29,7 +29,7 @@ type Place struct {
 }
 
 const (
-	// MaxWait is the longest that one request can wait for deliveries. To wait longer, repeat the request.
+	// MaxWait limits the time that one request can wait for deliveries to finish; if exceeded: field_invalid, so repeat the request to wait longer.
 	MaxWait = 30 * time.Second
 	// WaitParam is the query parameter that asks for such a wait.
 	WaitParam = "wait"

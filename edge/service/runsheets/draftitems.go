@@ -43,7 +43,7 @@ type FilledDraft struct {
 
 const (
 	skippedShown = 10 // the skipped lines that a note quotes
-	namesRead    = 30 // in one line
+	namesRead    = 30 // names in one line of a pasted or imported run sheet; if exceeded: field_invalid
 )
 
 func (svc *Service) addDraftItems(ctx context.Context, in *op.WeddingWith[ItemSource]) (*FilledDraft, error) {

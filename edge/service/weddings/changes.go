@@ -36,7 +36,7 @@ const (
 	pastField   = "past"
 )
 
-// MaxNoteChars limits the planner's note in a change.
+// MaxNoteChars limits the characters of the planner's note in a change; if exceeded: field_invalid.
 const MaxNoteChars = 1000
 
 // changeField describes a field of Changes.

@@ -50,7 +50,7 @@ type token struct {
 
 const (
 	tokenMargin  = time.Minute     // a token is replaced this long before it expires
-	maxTokenLife = 24 * time.Hour  // caps the lifetime that the token endpoint reports
+	maxTokenLife = 24 * time.Hour  // lifetime of a vendor's access token; if exceeded: the maximum applies
 	doubtPause   = 5 * time.Minute // see ExchangeDoubting
 )
 

@@ -19,9 +19,9 @@ import (
 
 // Size limits of a message about a product's own event type. They keep a mail below the size at which Gmail clips it.
 const (
-	maxCustomTitle = 150 // characters
-	maxCustomLines = 200
-	maxCustomText  = 20_000 // characters of the text, or of all lines
+	maxCustomTitle = 150    // characters
+	maxCustomLines = 200    // lines of a message about your own event; if exceeded: it is shortened
+	maxCustomText  = 20_000 // characters of such a message's text, or of all its lines; if exceeded: it is shortened
 	maxCustomDepth = 10     // of nested values; deeper ones are shown as JSON
 )
 

@@ -32,8 +32,8 @@ const (
 )
 
 const (
-	maxWeddingID    = 300
-	maxWeddingBytes = 3 << 20 // leaves room for the id and the headers in a message of 4 MiB
+	maxWeddingID    = 300     // size of a stored wedding's ID; if exceeded: the wedding is not stored
+	maxWeddingBytes = 3 << 20 // size of a stored wedding; if exceeded: the change is not stored. The ID and the headers still fit in a message of 4 MiB.
 )
 
 // Log is the part of the journal that changes the store's streams.

@@ -39,7 +39,7 @@ Examples:
     wedsync analytics query --json - < question.sql`
 }
 
-// maxQueryBytes is ClickHouse's default limit for the text of a query.
+// maxQueryBytes limits the size of the text of "wedsync analytics query"; if exceeded: exit code 2. It is ClickHouse's default limit.
 const maxQueryBytes = 256 << 10
 
 func (c analyticsQueryCmd) Run(ctx context.Context, cfg node.Config, p cli.Printer, w cli.World) error {

@@ -26,7 +26,7 @@ const (
 	liveWrite = 10 * time.Second // write timeout
 )
 
-// maxViews limits the distinct open views per set of rights. Each view costs CPU, however few browsers show it.
+// maxViews limits the distinct admin pages that are open with the same permissions; if exceeded: too_many_connections. Each costs CPU.
 const maxViews = 200
 
 // live manages the open views.

@@ -69,7 +69,7 @@ type Part struct {
 	Body templ.Component
 }
 
-// MaxForm is the maximum size of a request body, in bytes.
+// MaxForm limits the size of a form sent from the admin page; if exceeded: body_too_large.
 const MaxForm = 256 << 10
 
 // Page registers a page and its live stream.

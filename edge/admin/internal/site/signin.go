@@ -23,8 +23,8 @@ const (
 
 // Hourly limits on the codes that one node stores. Unknown addresses count too, because they are treated the same.
 const (
-	codesPerSource = 60
-	codesPerNode   = 5000
+	codesPerSource = 60   // sign-in codes that a node issues to one client address, per hour; if exceeded: status 429
+	codesPerNode   = 5000 // sign-in codes that a node issues, per hour; if exceeded: status 429
 )
 
 func (srv *Server) routeSignIn(handle func(string, http.HandlerFunc)) {

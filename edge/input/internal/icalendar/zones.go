@@ -14,7 +14,7 @@ import (
 
 // Limits on the work for one file. Looking up a name is slow.
 const (
-	maxZones     = 500 // different TZIDs
+	maxZones     = 500 // different time zones in an imported calendar; if exceeded: the events in further zones are skipped
 	maxZoneParts = 8   // of a TZID, such as the cities in it
 )
 

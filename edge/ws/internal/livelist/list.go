@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// maxRows limits a list to its first weddings, as the largest page of the HTTP API does.
+// maxRows limits the weddings in a live list; if exceeded: the list has "more: true". The largest page of the HTTP API has as many.
 const maxRows = 1000
 
 // Update is a change of a list. It is immutable.
