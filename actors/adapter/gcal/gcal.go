@@ -3,6 +3,9 @@
 //
 // An entry's ID is derived from its wedding and its day, so a retry cannot create a second one. Each entry also has its
 // wedding's tag as a private property, by which the entries that are no longer wanted are found.
+//
+// Two cases need manual work. If the response to a calendar's creation is lost, an empty calendar remains in the account.
+// If two suppliers use one Google account and one disconnects, the other must connect again.
 package gcal
 
 import (

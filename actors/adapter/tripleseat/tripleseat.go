@@ -1,5 +1,14 @@
 // Package tripleseat keeps the events of a Tripleseat venue up to date, and reads its webhooks
 // (support.tripleseat.com: "API Authentication", "Events API", "API Webhooks").
+//
+// An attempt reads the event, and then sends PUT /v1/events/{id}.json with those of guest_count, event_start, event_end,
+// setup_time and name that must change. It never changes the status, so the room stays reserved until the venue releases it.
+// Notes, seating and the schedule have no documented fields. A linked ID may be mistyped, so a booking on another date
+// gets neither a guest count nor a mark, unless event_id or the payload's venueEventId names it.
+//
+// The webhooks CREATE_EVENT, STATUS_CHANGE_EVENT, DELETE_EVENT, CHANGE_EVENT_DATETIME and CHANGE_EVENT_GUEST_COUNTS become
+// events (hook.go). Client credentials may not work for every account; Tripleseat then responds with unauthorized_client or
+// unsupported_grant_type.
 package tripleseat
 
 import (
