@@ -32,7 +32,7 @@ type DemoCmd struct {
 
 // Help returns the details that --help prints.
 func (DemoCmd) Help() string {
-	return `Starts a node, ClickHouse and a simulator for each vendor on 127.0.0.1, and runs four wedding scenarios. It
+	return `Starts a node, ClickHouse and a simulator for each vendor on 127.0.0.1, and runs five wedding scenarios. It
 prints the deliveries of the first three as recorded in ClickHouse, and ends with a one-line JSON summary. The
 command fails if an expected delivery or answer is missing. Without ClickHouse, it uses the node's in-memory
 counters.
