@@ -72,7 +72,7 @@ demo: build deps-clickhouse ## Run the five wedding scenes through a real node a
 demo-cluster: build deps-clickhouse ## Run four nodes and kill the log's leader during a change (ARGS=--serve keeps them up)
 	exec $(BIN) demo --cluster $(ARGS)
 
-example: build deps-example ## Run the example product, with its own PostgreSQL, node and mail server (see docs/build/backend.md)
+example: build deps-example ## Run the example product, with its own PostgreSQL, node and mail server (see docs/build/database.md)
 	$(SCRIPTS)/unpack-server.sh postgres $(WEDSYNC_TEST_POSTGRES)
 	go build -o $(TOOLS)/example ./loadtest/example
 	exec $(TOOLS)/example -binary $(BIN)

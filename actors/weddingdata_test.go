@@ -308,7 +308,7 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 	}
 }
 
-// Earlier versions of a record stay in the log's files until they are rewritten; see docs/operate/privacy.md.
+// Earlier versions of a record stay in the log's files until they are rewritten; see docs/reference/personal-data.md.
 func TestErasureOverwritesTheWeddingOnDisk(t *testing.T) {
 	t.Parallel()
 	n := start(t)

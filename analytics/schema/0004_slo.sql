@@ -1,5 +1,5 @@
 -- SLO rollups by minute and by hour, for each key of each dimension (overall, vendor, category, integration,
--- event_type, wedding). Erased weddings have no rows of their own. docs/slo.md explains which deliveries count.
+-- event_type, wedding). Erased weddings have no rows of their own. docs/measure/slo.md explains which deliveries count.
 
 ALTER TABLE deliveries
     ADD COLUMN IF NOT EXISTS excluded LowCardinality(String) DEFAULT multiIf(replay > 0, 'replay', outcome = 'skipped', 'skipped', '')

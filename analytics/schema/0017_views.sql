@@ -1,4 +1,4 @@
--- Views for analysts. docs/analytics.md describes them.
+-- Views for analysts. docs/reference/views.md describes them.
 
 -- These let delivery_states find the replays, and a range of due_at, without reading all rows. Merges add them to
 -- older parts.

@@ -52,7 +52,7 @@ api:
   # Idle timeout for admin page sessions. A page with live updates counts as activity each time it connects. 0s:
   # every session lasts twelve hours.
   sessionIdle: 0s
-  # Lets invited people sign in with OpenID Connect. See docs/operate/admin.md.
+  # Lets invited people sign in with OpenID Connect. See docs/operate/access.md.
   oidc:
     # The provider's issuer URL, such as https://accounts.google.com. Empty: OpenID Connect is off.
     issuer: ""
@@ -73,7 +73,7 @@ portal:
   channels: ["supplier:dashboard:{supplierId}", "couple:updates:{coupleId}"]
   # IDs of your email, WhatsApp and SMS integrations through which suppliers and the planner are notified.
   accounts: []
-  # The OAuth client with which suppliers connect Google Calendar. Give all nodes the same one. See docs/vendors/google-calendar.md.
+  # The OAuth client with which suppliers connect Google Calendar. Give all nodes the same one. See docs/integrate/systems.md.
   google:
     # The client's ID. Empty: the portal offers only the calendar feed.
     clientId: ""
@@ -88,7 +88,7 @@ contacts:
   country: ""
 
 # The planner's addresses. Each gets declines, replies, comments, conflicts and requests to call, through portal.accounts.
-# Give all nodes the same ones. See docs/plan/contacts.md.
+# Give all nodes the same ones. See docs/plan/messages.md.
 planner:
   # Her email address, which also gets the daily preflight.
   email: ""
@@ -285,7 +285,7 @@ delivery:
   # simulators on this machine. For development.
   allowPrivate: []
   # HTTP proxy for all connections to vendors, including mail, such as http://user:password@proxy.example.com:3128.
-  # It must allow CONNECT to their ports. HTTPS_PROXY does not apply. See docs/operate/proxy.md.
+  # It must allow CONNECT to their ports. HTTPS_PROXY does not apply. See docs/operate/install.md.
   proxy: ""
   # Hosts that are called without the proxy, such as mail.example.com or 10.1.2.3. A name includes its subdomains.
   proxyBypass: []
@@ -307,7 +307,7 @@ owners:
   # Share of log.deadBytes.
   deadPercent: 5
   # Messages through your accounts per UTC day, including verification codes and tests. Cancellations and date
-  # changes are always sent, and one author's messages cannot use up another's share. See docs/integrate/notifications.md.
+  # changes are always sent, and one author's messages cannot use up another's share. See docs/integrate/mappings.md.
   messagesPerDay: 500
   # An agency's share of the limits.perDay of each of your accounts.
   ceilingPercent: 50
@@ -335,7 +335,7 @@ weddings:
     status: ""
 
 # The daily list of problems before the upcoming weddings. It is published if planner.email is set, or if a mapping
-# routes the channel wedsync:planner:preflight. See docs/plan/confirmations.md.
+# routes the channel wedsync:planner:preflight. See docs/plan/weddings.md.
 preflight:
   # The time of day.
   at: "07:00"
@@ -345,7 +345,7 @@ preflight:
   days: 7
 
 # Alerts about a vendor's error budget, the nodes and the log. They are published as events on slo:burn:{vendor}
-# and wedsync:incidents. See docs/operate/alerts.md.
+# and wedsync:incidents. See docs/operate/run.md.
 alerts:
   # How often alerts are evaluated. At 30s or less, an alert fires within two minutes after a tenth of a
   # vendor's deliveries start to fail.
@@ -374,7 +374,7 @@ logging:
   # auto (console on a terminal, otherwise json), console or json
   format: auto
 
-# OpenTelemetry traces of events. See docs/operate/alerts.md.
+# OpenTelemetry traces of events. See docs/operate/run.md.
 tracing:
   # Collector URL, such as http://127.0.0.1:4318. The node appends /v1/traces.
   # auto: use OTEL_EXPORTER_OTLP_ENDPOINT or OTEL_EXPORTER_OTLP_TRACES_ENDPOINT; off if neither is set.

@@ -21,6 +21,6 @@
 // describes. Their names are as stable as the others.
 //
 // The package imports only the standard library and starts no goroutines. It belongs to the server's module, so
-// importing it adds that module's requirements and Go version to an application; docs/build/libraries.md shows how to avoid
+// importing it adds that module's requirements and Go version to an application; docs/build/api.md shows how to avoid
 // this. The js directory contains the equivalent JavaScript client.
 package client

@@ -1879,7 +1879,7 @@ type Mapping struct {
 	// Shared Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel.
 	Shared bool `json:"shared,omitzero"`
 
-	// Targets Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md.
+	// Targets Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/mappings.md.
 	Targets []Target `json:"targets"`
 
 	// Title The name, or a generated description if the mapping has none. Ignored in requests.

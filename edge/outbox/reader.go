@@ -133,7 +133,7 @@ func (r *Reader) Trouble(context.Context) string {
 	case ok && refusal.Code == undefinedTable:
 		return `the table wedsync.outbox does not exist; create it with the SQL from "wedsync outbox init"`
 	case ok && refusal.Code == insufficientPrivilege:
-		return "its role lacks a grant on wedsync.outbox; see docs/build/outbox.md"
+		return "its role lacks a grant on wedsync.outbox; see docs/build/database.md"
 	case errors.Is(s.err, errRowSecurity):
 		return s.err.Error()
 	case s.err != nil:

@@ -2,7 +2,7 @@ package main
 
 import "fmt"
 
-// release measures the table in docs/measure/performance.md.
+// release measures the table in docs/measure/load.md.
 func release(b *bench) (rows []row) {
 	for _, measure := range []func(*bench) []row{releaseChanges, releaseDeliveries, releaseLatency, onNode(fewLarge), room, onNode(idle)} {
 		end := b.Section()

@@ -47,7 +47,7 @@ type stack struct {
 	product *nodeproc.Process
 }
 
-// start takes the steps of docs/build/backend.md, and waits for the first load. The caller must call close, even after a failure.
+// start takes the steps of docs/build/database.md, and waits for the first load. The caller must call close, even after a failure.
 func (s *stack) start(ctx context.Context) {
 	s.dir = must.Get(os.MkdirTemp("", "wedsync-example-"))
 	s.nodeAddr = must.Get(nodeproc.FreeAddress())

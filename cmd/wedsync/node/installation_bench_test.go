@@ -25,7 +25,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// BenchmarkInstallation logs what grows with the number of stored weddings; see docs/measure/performance.md. Run it with -v.
+// BenchmarkInstallation logs what grows with the number of stored weddings; see docs/measure/load.md. Run it with -v.
 func BenchmarkInstallation(b *testing.B) {
 	testkit.Need(b, testkit.ClickHouse)
 	for _, weddings := range []int{5_000, 50_000} {

@@ -4339,7 +4339,7 @@ export interface components {
             revision?: number;
             /** @description Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel. */
             shared?: boolean;
-            /** @description Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md. */
+            /** @description Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/mappings.md. */
             targets: components["schemas"]["Target"][];
             /** @description The name, or a generated description if the mapping has none. Ignored in requests. */
             title?: string;

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 )
 
-// Write is one write from the product's database; see docs/build/outbox.md.
+// Write is one write from the product's database; see docs/build/database.md.
 type Write struct {
 	Operation string // such as set_item
 	ID        string // of the participant, the item or the contact's supplier

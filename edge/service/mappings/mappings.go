@@ -28,7 +28,7 @@ type Mapping struct {
 	Title    string            `json:"title,omitempty" doc:"The name, or a generated description if the mapping has none. Ignored in requests."`
 	Pattern  string            `json:"pattern" doc:"The channels to match, such as supplier:dashboard:{supplierId}."`
 	Types    []string          `json:"types,omitempty" minItems:"1" doc:"The event types to match. Default: all."`
-	Targets  []event.Target    `json:"targets" nullable:"false" doc:"Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md."`
+	Targets  []event.Target    `json:"targets" nullable:"false" doc:"Where to deliver, with notification rules. A target is an integration, the participants of the event's wedding, or a category, which selects the matched owner's integrations in that category. See docs/integrate/mappings.md."`
 	When     string            `json:"when,omitempty" doc:"A filter expression. The mapping skips events for which it is false. See docs/integrate/mappings.md."`
 	Fields   map[string]string `json:"fields,omitempty" doc:"Expressions that add or replace fields in the delivered payload, by field name."`
 	Shared   bool              `json:"shared,omitempty" doc:"Declares that several owners share the channel, such as supplier:dashboard:all, so that its name has no owner's ID. The pattern must be one channel."`

@@ -81,5 +81,5 @@ nodes:
   delivery.breakerMaxWait: 5s
 
 # The p99 values include clients that were disconnected and had to catch up. The CPU limits all of these; see
-# docs/measure/performance.md.
+# docs/measure/load.md.
 thresholds: {success: 0.999, healthyInTime: 0.99, acceptP99: 2s, liveP99: 2s, back: 5s}

@@ -30,7 +30,7 @@ type analyticsQueryCmd struct {
 func (analyticsQueryCmd) Help() string {
 	return `The query cannot change anything. The command reads the same flags, file and environment as "wedsync serve". It
 uses the embedded engine of the data folder, or else clickhouse.analystDsn, or else clickhouse.dsn in read-only mode.
-docs/measure/analytics.md describes the views and has queries to start from.
+docs/reference/views.md describes the views, and docs/measure/questions.sql has queries to start from.
 
 Examples:
 
