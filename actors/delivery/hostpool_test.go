@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -141,6 +142,33 @@ func TestIdleConnectionsHaveOneBound(t *testing.T) {
 		}
 	}
 	testkit.EventuallyEqual(t, "the connections that are not kept for mail", maxIdle*3/4, open.Load)
+}
+
+// Each supplier's first call passes its host's limit, so a host that they share has more calls than that.
+func TestSharedHostKeepsItsConnections(t *testing.T) {
+	t.Parallel()
+	const suppliers = delivery.HostCalls + 20
+	var arrived sync.WaitGroup
+	v := newVendor(t, func(http.ResponseWriter, *http.Request) {
+		arrived.Done()
+		arrived.Wait()
+	}).start()
+	s := newSender(t, delivery.SenderConfig{})
+	for range 2 {
+		arrived.Add(suppliers)
+		var calls sync.WaitGroup
+		for range suppliers {
+			calls.Go(func() {
+				if a := s.Do(t.Context(), post(v.URL, "")); a.Status != http.StatusOK {
+					t.Errorf("got %d, %v", a.Status, a.Err)
+				}
+			})
+		}
+		calls.Wait()
+	}
+	if got := v.conns.Load(); got != suppliers {
+		t.Errorf("two rounds of %d calls opened %d connections", suppliers, got)
+	}
 }
 
 func TestIdleTunnelsLeaveRoomAtTheProxy(t *testing.T) {

@@ -33,15 +33,14 @@ const maxIdleTunnels = 64
 
 // SenderConfig configures a Sender.
 type SenderConfig struct {
-	Guard          *Guard           // default: public addresses only
-	UserAgent      string           // used if a call sets none; default "wedsync"
-	Hostname       string           // name sent to mail servers in EHLO; default: the connection's local address
-	MaxIdle        int              // idle connections kept in all, a quarter of them for mail; default NodeCalls, and at most maxIdleTunnels with a proxy
-	MaxIdlePerHost int              // idle connections kept per host; default HostCalls
-	IdleTimeout    time.Duration    // how long an idle connection is kept; default 90 s, and at most 10 s for SMTP
-	CallTimeout    time.Duration    // for a call whose context has no deadline, and for SMTP commands before the message body; default 30 s
-	RootCAs        *x509.CertPool   // default: the system's roots
-	Now            func() time.Time // supplies the date of an email that has none; default time.Now
+	Guard       *Guard           // default: public addresses only
+	UserAgent   string           // used if a call sets none; default "wedsync"
+	Hostname    string           // name sent to mail servers in EHLO; default: the connection's local address
+	MaxIdle     int              // idle connections kept in all, a quarter of them for mail; default NodeCalls, and at most maxIdleTunnels with a proxy
+	IdleTimeout time.Duration    // how long an idle connection is kept; default 90 s, and at most 10 s for SMTP
+	CallTimeout time.Duration    // for a call whose context has no deadline, and for SMTP commands before the message body; default 30 s
+	RootCAs     *x509.CertPool   // default: the system's roots
+	Now         func() time.Time // supplies the date of an email that has none; default time.Now
 
 	MailConnections int // connections per mail account; default 3
 
@@ -61,7 +60,6 @@ func (c SenderConfig) WithDefaults() SenderConfig {
 	if c.Proxy != nil {
 		c.MaxIdle = min(c.MaxIdle, maxIdleTunnels)
 	}
-	c.MaxIdlePerHost = cmp.Or(c.MaxIdlePerHost, HostCalls)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, 90*time.Second)
 	c.CallTimeout = cmp.Or(c.CallTimeout, 30*time.Second)
 	c.MailConnections = cmp.Or(c.MailConnections, defaultMailConnections)
@@ -107,7 +105,7 @@ func (s *Sender) newTransport() *http.Transport {
 		TLSHandshakeTimeout:    dialTimeout,
 		ForceAttemptHTTP2:      true, // a custom DialContext disables HTTP/2 by default
 		HTTP2:                  &http.HTTP2Config{SendPingTimeout: 15 * time.Second, PingTimeout: 10 * time.Second},
-		MaxIdleConnsPerHost:    s.cfg.MaxIdlePerHost,
+		MaxIdleConnsPerHost:    s.cfg.MaxIdle, // hostPools enforces the bound, for all hosts together
 		IdleConnTimeout:        s.cfg.IdleTimeout,
 		MaxResponseHeaderBytes: maxResponseBytes,
 		DisableCompression:     true, // responses are short, and a compressed one could expand to a large size

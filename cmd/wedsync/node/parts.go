@@ -238,7 +238,7 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 	}
 	guard := delivery.NewGuard(networks(d.AllowPrivate))
 	sender := delivery.NewSender(delivery.SenderConfig{
-		Guard: guard, UserAgent: "wedsync/" + ReadVersion().Version, MaxIdle: slots, MaxIdlePerHost: d.CallsPerHost,
+		Guard: guard, UserAgent: "wedsync/" + ReadVersion().Version, MaxIdle: slots,
 		Hostname: cmp.Or(d.Hostname, fullHostname()), MailConnections: d.MailConnections, CallTimeout: d.Timeout, Now: n.cfg.Clock.Now,
 		Proxy: d.proxyURL(), ProxyBypass: d.ProxyBypass,
 	})
