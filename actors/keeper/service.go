@@ -69,6 +69,7 @@ type Service struct {
 	linking     sync.Map   // by integration, a channel that is closed when its link is stored; see lockLinks
 	suspects    sync.Map   // the keys of weddings; see suspectEntry
 	catchingUp  sync.Mutex // see PauseCatchUp
+	ways        atomic.Pointer[waysCache]
 	linkPrefix  atomic.Pointer[string]
 	gaps        atomic.Pointer[wedding.Gaps]
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings

@@ -15,6 +15,7 @@ import (
 // Ways returns a hash of the ways to reach a wedding's participants, including the filters of their mappings. It reads only
 // memory. If it differs from [wedding.Entry.Ways], the wedding must compare its participants again.
 func (d *Directory) Ways(e *wedding.Entry) string {
+	cache := d.currentWays()
 	var text strings.Builder
 	if d.ReportsStates(e.Agency, e.ID) { // a new mapping gets the current states
 		text.WriteString("mirrored\n") // stored hashes depend on this text
@@ -33,7 +34,9 @@ func (d *Directory) Ways(e *wedding.Entry) string {
 			d.writeFilters(&text, p.Channels, m.Integration)
 		}
 	}
-	return shorthash.Of(text.String(), 12)
+	hash := shorthash.Of(text.String(), 12)
+	cache.byKey.Store(e.Key, cachedWays{d.WaysInputs(e), hash})
+	return hash
 }
 
 // writeDestinations writes the destination of each system on the given channels, regardless of its owner.
@@ -70,7 +73,7 @@ func (d *Directory) writeFilters(text *strings.Builder, channels []string, integ
 func (k *Keeper) noteWays(dir *Directory) {
 	k.w.Ways = ""
 	if k.w.Filter().KeepsUpToDate() || k.w.Private == nil && (k.ReportsStates(k.w.Agency, k.w.ID) || k.hasRecords()) {
-		k.w.Ways = dir.Ways(k.w.Entry())
+		k.w.Ways = dir.recentWays(k.w.Entry())
 	}
 }
 

@@ -15,6 +15,13 @@ func (r *Registry) Remapped() <-chan struct{} {
 	return r.remapped
 }
 
+// Changed returns a channel that is closed when any part of the configuration next changes.
+func (r *Registry) Changed() <-chan struct{} {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.changed
+}
+
 // applyChange applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
 func (r *Registry) applyChange(bucket string, c stream.Change) {
 	apply, id, err := r.decodeChange(bucket, c)

@@ -68,7 +68,7 @@ type Dispatcher struct {
 	schedule *schedule
 	metrics  metrics
 
-	// agreed has the inputsOf each wedding that has agreed with the configuration since the last search began, by its key. It is
+	// agreed has the comparison of each wedding that has agreed with the configuration since the last search began, by its key. It is
 	// nil before the first search.
 	agreed atomic.Pointer[sync.Map]
 }

@@ -3,11 +3,9 @@ package reminders
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/backoff"
@@ -31,7 +29,7 @@ func (d *Dispatcher) outdated(e *wedding.Entry) bool {
 	if !d.mayBeOutdated(e) {
 		return false
 	}
-	inputs := d.inputsOf(e)
+	inputs := comparison{d.Weddings.WaysInputs(e), e.Private, e.Ways, e.ContactRoles}
 	if last, _ := agreed.Load(e.Key); last == inputs { // most changes of a wedding, such as an answer, need no comparison
 		return false
 	}
@@ -42,14 +40,10 @@ func (d *Dispatcher) outdated(e *wedding.Entry) bool {
 	return false
 }
 
-// inputsOf hashes what disagrees reads from the index. A channel can name another wedding, whose agency decides
-// whom the channel reaches.
-func (d *Dispatcher) inputsOf(e *wedding.Entry) uint64 {
-	texts := []string{e.ID, e.Agency, e.Private, e.Ways, e.ContactRoles, strings.Join(e.Owners, "\n")}
-	for _, channel := range e.Channels {
-		texts = append(texts, channel, d.Registry.Agencies.OfWeddingOn(channel))
-	}
-	return shorthash.Number(texts...)
+// comparison holds what disagrees reads from the index.
+type comparison struct {
+	waysInputs                  uint64
+	private, ways, contactRoles string
 }
 
 // mayBeOutdated reports whether a wedding is still to come, and has participants or keeps anybody up to date.
