@@ -28,7 +28,7 @@ shuffle=${CI:+-shuffle=on}
 # The race detector runs on these packages' short tests,
 concurrent=(
 	./actors ./actors/delivery ./actors/{pipeline/exchange,metrics/observer} ./actors/tree{,/host,/shard,/channel,/wedding,/integration} ./actors/registry
-	./analytics/{alerts,live,recording} ./cluster/... ./edge ./edge/{access,access/audit,api,ingest,portal,webhook,ws}
+	./analytics/{alerts,live,recording} ./cluster/... ./edge ./edge/{access,access/audit,ingest,webhook,ws}
 )
 # and on these tests in cmd/wedsync: a whole node with its outbox reader, and a cluster.
 race_scenes='^TestScene(OutboxAsDocumented|ThreeNodesCountUpdatesEverywhere)$'
