@@ -69,7 +69,7 @@ type Config struct {
 
 	// Members returns the names of the running nodes that read format 2, including this one, and of those that do not.
 	// Open switches a shared log to format 2 if unready is empty, once ready has every node that is using the log.
-	// If Members is nil, as for a backup, the log keeps its format.
+	// If Members is nil, as for a backup, the log keeps its format. The caller must not write to a log that has kept format 1.
 	Members func() (ready, unready []string)
 
 	restoring bool // a backup is being restored into the log

@@ -10,8 +10,10 @@ import (
 // CreateInFirstFormat makes Open create a new shared log as release 1.4 did.
 func (c *Config) CreateInFirstFormat() { c.firstFormat = true }
 
-// Upgraded reports whether this node writes format 2.
-func (j *Journal) Upgraded() bool { return j.catalog.Upgraded() }
+// Upgraded reports whether the log had format 2 when Open returned.
+func (j *Journal) Upgraded() bool {
+	return j.catalog.Marker.Format == layout.Format && !j.catalog.Marker.Switching
+}
 
 // BeginSwitch takes the first of the two steps in which release 1.5 switches the format.
 func (j *Journal) BeginSwitch(ctx context.Context) error {

@@ -96,13 +96,12 @@ func startFirstFormat(t *testing.T) (*natsServer, *journal.Journal) {
 func TestSharedLogSwitchesFormatWhenItOpens(t *testing.T) {
 	t.Parallel()
 	n, old := startFirstFormat(t)
-	s, evs := shardWithEvents(t, old, 0, 3)
-	evs[0].Ack()
-	awaitRouteLag(t, old, 0, 2)
-	wantBundles(t, old, 0)
-	recordAll(t, old, questionOf("q1", "w"), questionOf("q2", "w"))
+	s, _ := shardWithEvents(t, old, 0, 3)
+	recordAll(t, old, questionOf("q1", "w"))
+	recordAll(t, old, questionOf("q2", "w"))
 	s.Close()
 	closeJournal(t, old)
+	setMark(t, n, 0, `{"v":1,"next":2,"offers":true}`)
 
 	j, _ := relayed(t, n, "ash", sharingLog, withMembers("ash"))
 	wantBackupFormat(t, backUp(t, j, true), 2)
@@ -145,7 +144,7 @@ func TestSharedLogKeepsItsFormatBesideAnOlderNode(t *testing.T) {
 	mustClaim(t, elm, "recorder")
 	slowly := func(c *journal.Config) { c.LeaseTTL = 5 * time.Second } // elm renews five times meanwhile
 	if j, _ := relayed(t, n, "ash", sharingLog, slowly, withLateGossip("elm")); j.Upgraded() {
-		t.Error("the node writes format 2")
+		t.Error("the node has switched")
 	}
 	wantBackupFormat(t, backUp(t, elm, true), 1)
 }

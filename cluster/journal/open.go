@@ -145,7 +145,7 @@ func (j *Journal) connect(ctx context.Context) (err error) {
 	}
 	j.weddings.Store = weddingstore.New(weddingstore.Config{
 		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk},
-		Client: j.jet, Pub: j.conns.Pub, Node: j.conns.ID, Logger: j.log, Upgraded: j.catalog.Upgraded,
+		Client: j.jet, Pub: j.conns.Pub, Node: j.conns.ID, Logger: j.log,
 		Unreadable: j.Integrity.NoteUnreadable, Damaged: j.Integrity.Damaged,
 	})
 	return j.backend.Join(ctx, j.space, j.weddings.Store)
@@ -174,14 +174,14 @@ func (j *Journal) chooseBackend() {
 
 // assemble creates the parts that need the streams, the buckets or the number of shards.
 func (j *Journal) assemble() {
-	j.RecordStore = recordlog.New(recordlog.Config{Jet: j.jet, Writer: j.conns.Writer, Space: j.space, Disk: j.Health.Disk, Upgraded: j.catalog.Upgraded})
+	j.RecordStore = recordlog.New(recordlog.Config{Jet: j.jet, Writer: j.conns.Writer, Space: j.space, Disk: j.Health.Disk})
 	work := workqueue.Config{
 		Conns: j.conns, Jet: j.jet, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk, Shards: j.catalog.Shards(), Gaps: j.catalog.Gaps,
 	}
 	j.Work, j.DeadStore = workqueue.New(work), workqueue.NewDeadStore(work)
 	j.Routing = &offsets.Store{
 		Life: j.life, Jet: j.jet, JS: j.conns.JS, Bucket: j.Buckets.Get(layout.BucketRouted), Space: j.space, Syncer: j.syncer,
-		Shards: j.catalog.Shards(), Replicas: j.plan.Replicas, Upgraded: j.catalog.Upgraded, Path: j.path, Logger: j.log,
+		Shards: j.catalog.Shards(), Replicas: j.plan.Replicas, Path: j.path, Logger: j.log,
 	}
 	j.weddings.jet = j.jet
 	j.Clients = &clientsync.Store{Jet: j.jet, Buckets: j.Buckets, Space: j.space}

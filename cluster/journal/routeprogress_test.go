@@ -93,19 +93,25 @@ func TestEventsSurviveConsumerLoss(t *testing.T) {
 	expect("after the server was away")
 }
 
-// In format 1, the new leaseholder controls the routing progress. The old leaseholder gets ErrTaken when it tries to save its own.
+// The old leaseholder gets ErrTaken when it tries to save an offset that is too large for its bundle.
 func TestNewOwnerFencesRoutingProgress(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
-	a, _ := relayed(t, n, "a", besideOlderNodes)
+	a, _ := relayed(t, n, "a")
 	shard := a.ShardOf("a:b")
 	s := mustShard(t, a, shard)
 	fillChannel(t, a, "a:b", 3)
 	evs := events(t, s, 3)
+	a.WithoutSaving(func() {
+		for i := range 2000 {
+			evs[1].Settle("delivery-" + strconv.Itoa(i))
+		}
+	})
 	evs[0].Ack()
 	awaitRouteLag(t, a, shard, 2)
+	wantBundles(t, a, 0)
 	setMark(t, n, shard, `{"v":1,"epoch":99,"next":3,"open":[2]}`)
-	evs[1].Ack()
+	evs[2].Ack()
 	if _, err := s.NextEvents(t.Context(), 1); !errors.Is(err, journal.ErrTaken) {
 		t.Errorf("the owner before: %v, want ErrTaken", err)
 	}

@@ -13,27 +13,30 @@ import (
 
 func largeRecord() []byte { return bytes.Repeat([]byte(`{"place":"Orangery"}`), 500) }
 
-func TestRecordsAreCompressedOnlyAfterTheUpgrade(t *testing.T) {
+func TestCompressedAndPlainRecordsReplaceEachOther(t *testing.T) {
 	t.Parallel()
 	ctx, j, data := t.Context(), open(t, patient), largeRecord()
 	var revision uint64
-	for _, upgraded := range []bool{false, true, false} { // the last writer has not learned of the upgrade yet
-		s := j.WeddingsOfNode(upgraded)
-		saved, err := s.SaveCompressed(ctx, "w1", data, revision)
+	s := j.Weddings()
+	for _, compressed := range []bool{false, true, false} {
+		save := s.Save
+		if compressed {
+			save = s.SaveCompressed
+		}
+		saved, err := save(ctx, "w1", data, revision)
 		must(t, err)
-		if _, err := s.SaveCompressed(ctx, "w1", data, revision); !errors.Is(err, journal.ErrConflict) {
+		if _, err := save(ctx, "w1", data, revision); !errors.Is(err, journal.ErrConflict) {
 			t.Errorf("a save at an old revision: %v, want ErrConflict", err)
 		}
 		revision = saved
 		body := recordBody(t, j, "w1")
-		if upgraded && len(body) > len(data)/10 {
+		if compressed && len(body) > len(data)/10 {
 			t.Errorf("%d bytes are stored as %d", len(data), len(body))
 		}
-		if !upgraded && string(body) != "\x02w1"+string(data) {
+		if !compressed && string(body) != "\x02w1"+string(data) {
 			t.Errorf("an earlier release cannot read %.40q", body)
 		}
 
-		s = j.WeddingsOfNode(!upgraded)
 		got, err := s.Get(ctx, "w1")
 		must(t, err)
 		listed := map[string][]byte{}

@@ -36,15 +36,6 @@ func (j *Journal) NewestRecord(ctx context.Context, id string) (uint64, error) {
 	return j.jet.Newest(ctx, layout.Weddings, weddingstore.RecordPrefix+weddingKey(id))
 }
 
-// WeddingsOfNode returns the store as a node sees it that has learned of format 2, or has not.
-func (j *Journal) WeddingsOfNode(upgraded bool) *weddingstore.Store {
-	return weddingstore.New(weddingstore.Config{
-		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk},
-		Client: j.jet, Pub: j.conns.Pub, Node: j.conns.ID, Logger: j.log, Upgraded: func() bool { return upgraded },
-		Unreadable: j.Integrity.NoteUnreadable, Damaged: j.Integrity.Damaged,
-	})
-}
-
 // RecordBody returns the message that holds a wedding's record.
 func (j *Journal) RecordBody(ctx context.Context, id string) ([]byte, error) {
 	m, err := j.jet.Find(ctx, layout.Weddings, jsclient.Last(weddingstore.RecordPrefix+weddingKey(id)))

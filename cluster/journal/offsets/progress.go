@@ -173,10 +173,7 @@ func (r *Progress) leaveBundle() {
 // offset returns the current offset. The caller must hold mu.
 func (r *Progress) offset() shardOffset {
 	m := shardOffset{Mark: r.tracker.Mark()}
-	m.V, m.Epoch, m.Offers = layout.FirstFormat, r.epoch, true
-	if r.store.Upgraded() {
-		m.V = layout.Format
-	}
+	m.V, m.Epoch, m.Offers = layout.Format, r.epoch, true
 	return m
 }
 
@@ -203,7 +200,7 @@ func (r *Progress) takeForKey() shardOffset {
 	r.dirty, r.bundled = false, false
 	m := r.offset()
 	r.mu.Unlock()
-	if saver := r.store.bundler; m.V == layout.Format && r.life.Err() == nil && saver.fits(m.encode()) {
+	if saver := r.store.bundler; r.life.Err() == nil && saver.fits(m.encode()) {
 		m.bundleRef = saver.reserve()
 	}
 	return m

@@ -38,8 +38,7 @@ type Store struct {
 	Syncer   *durability.Syncer
 	Shards   layout.Shards
 	Replicas int
-	Upgraded func() bool // reports whether this node writes format 2
-	Path     string      // for error messages
+	Path     string // for error messages
 	Logger   zerolog.Logger
 
 	bundler      *offsetSaver       // written by Start only

@@ -21,8 +21,7 @@ import (
 // Records that arise at about the same time share a message. The log deduplicates only whole messages, so it has a record
 // twice if the work was repeated after a crash or a takeover. Readers must count only the first one.
 //
-// A message has one event.Record, which may be a batch of deliveries. In format 2, it can also have an array of records.
-// In format 1, a shared log has a message for each record.
+// A message has one event.Record, which may be a batch of deliveries. Since format 2, it can also have an array of records.
 
 // manyPrefix begins the message ids of records that are in one message.
 const manyPrefix = "many:"
@@ -31,7 +30,7 @@ const manyPrefix = "many:"
 // are durable. On error it returns the records that may not have been stored. Retry only those, because the
 // deduplication window of the others may pass in the meantime.
 func (rl *RecordStore) RecordDeliveries(ctx context.Context, rs []*event.Record) (left []*event.Record, err error) {
-	if len(rs) > 1 && rl.cfg.Upgraded() {
+	if len(rs) > 1 {
 		id, one := inOne(rs)
 		err := rl.write(ctx, id, one, datadir.FinishWork)
 		if err == nil {
@@ -147,7 +146,7 @@ func (rl *RecordStore) RecordOthers(ctx context.Context, seq uint64, but []int) 
 			others = append(others, entry.Record)
 		}
 	}
-	if len(others) > 1 && rl.cfg.Upgraded() {
+	if len(others) > 1 {
 		id, one := inOne(others)
 		return rl.write(ctx, id, one, datadir.EraseData)
 	}

@@ -19,11 +19,10 @@ import (
 
 // Config has the arguments of New.
 type Config struct {
-	Jet      *jsclient.Client
-	Writer   *stream.Publisher
-	Space    *space.Manager
-	Disk     *datadir.Disk
-	Upgraded func() bool // reports whether this node writes format 2
+	Jet    *jsclient.Client
+	Writer *stream.Publisher
+	Space  *space.Manager
+	Disk   *datadir.Disk
 }
 
 // RecordStore is the stream of records. It is safe for concurrent use.

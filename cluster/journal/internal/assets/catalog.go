@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 	"uuid"
 
@@ -48,9 +47,8 @@ type Catalog struct {
 	Streams map[string]jetstream.Stream
 	Marker  Marker
 
-	dirMarker  Marker // the marker in Dir; a core node's has no shard count until the node has opened the log
-	epoch      string
-	isUpgraded atomic.Bool // see Upgraded
+	dirMarker Marker // the marker in Dir; a core node's has no shard count until the node has opened the log
+	epoch     string
 }
 
 // New returns a Catalog without open assets. If there is a directory, it checks that directory's marker.

@@ -14,9 +14,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Upgraded reports whether this node writes format 2.
-func (ca *Catalog) Upgraded() bool { return ca.isUpgraded.Load() }
-
 // newFormat returns the format of a log that this node creates.
 func (ca *Catalog) newFormat() int {
 	if ca.FirstFormat {
@@ -36,8 +33,7 @@ func (ca *Catalog) OpenFormat(ctx context.Context) error {
 	return logerr.Retry(ctx, ca.Logger, "waiting to switch the log to format 2", func() error { return ca.switchFormat(ctx) }, logerr.IsTransient)
 }
 
-// adoptFormat lets this node write format 2. It first notes the format in the node's directory, so that an earlier
-// release stops before it starts its server.
+// adoptFormat notes format 2 in the node's directory, so that an earlier release stops before it starts its server.
 func (ca *Catalog) adoptFormat() error {
 	if m := ca.dirMarker; ca.Dir != nil && m.Format != layout.Format {
 		m.Format = layout.Format
@@ -45,16 +41,13 @@ func (ca *Catalog) adoptFormat() error {
 			return logerr.Store(ca.Path, err, "check that the disk has free space and that this user can write there")
 		}
 	}
-	ca.isUpgraded.Store(true)
+	ca.Marker.Format, ca.Marker.Switching = layout.Format, false
 	return nil
 }
 
 // StoredFormat returns the highest format that any node may have written so far.
 func (ca *Catalog) StoredFormat(ctx context.Context) (int, error) {
-	switch {
-	case ca.Upgraded():
-		return layout.Format, nil
-	case ca.Plan.Alone():
+	if ca.Plan.Alone() || ca.Marker.dataFormat() == layout.Format {
 		return ca.Marker.dataFormat(), nil
 	}
 	m, _, err := ca.sharedMarker(ctx)

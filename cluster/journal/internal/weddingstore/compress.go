@@ -14,10 +14,10 @@ const (
 	compressAbove = 4 << 10
 )
 
-// SaveCompressed is like Save, but compresses a large record once every node can read that format. Get and Each return
-// the original data, and the size limit of a record applies to that data.
+// SaveCompressed is like Save, but compresses a large record. Get and Each return the original data, and the size
+// limit of a record applies to that data.
 func (s *Store) SaveCompressed(ctx context.Context, id string, data []byte, revision uint64) (uint64, error) {
-	if len(data) <= compressAbove || !s.cfg.Upgraded() {
+	if len(data) <= compressAbove {
 		return s.Save(ctx, id, data, revision)
 	}
 	if err := checkSizes(id, data); err != nil {

@@ -54,8 +54,6 @@ type Config struct {
 	Pub    *nats.Conn // announces changes
 	Node   string     // distinguishes this node's announcements
 	Logger zerolog.Logger
-	// Upgraded reports whether every node reads compressed records.
-	Upgraded func() bool
 	// Unreadable is called for a wedding that is stored but cannot be read.
 	Unreadable func(id string)
 	// Damaged returns an error if this node's files are known to be damaged.
