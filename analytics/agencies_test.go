@@ -83,9 +83,6 @@ func TestAdditionsKeepTheSchemaVersion(t *testing.T) {
 	if s := status(); fmt.Sprint(s.Pending) != "[additions.sql causes.sql outcomes.sql rebuilds.sql messages.sql]" {
 		t.Errorf("before the upgrade: %+v", s)
 	}
-	if err := store.EraseAgency(t.Context(), "rose"); err != nil {
-		t.Errorf("erasing an agency while the earlier release records: %v", err)
-	}
 	for range 2 {
 		if err := store.Migrate(t.Context()); err != nil {
 			t.Fatal(err)

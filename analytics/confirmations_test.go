@@ -116,22 +116,6 @@ func TestConfirmationsAreExportedAndErased(t *testing.T) {
 	checkRows(t, conn, "SELECT wedding_id, person FROM confirmations", "('420','s2')")
 }
 
-// During a rolling upgrade, the table does not exist until an upgraded node runs the recorder.
-func TestErasureDoesNotNeedTheConfirmationsTable(t *testing.T) {
-	t.Parallel()
-	dsn := engine.FreshDSN(t)
-	store, log := openStore(t, dsn), newLog()
-	log.append(&event.Record{V: event.Version, Audit: confirmation("c1", "s1", "asked", "email", 50).Audit})
-	recordLog(t, store, log)
-	if err := connect(t, dsn).Exec(t.Context(), "DROP TABLE confirmations"); err != nil {
-		t.Fatal(err)
-	}
-	couple, _ := event.Couple("c1")
-	if rows, left, err := store.Erase(t.Context(), couple); rows != 1 || left != 0 || err != nil {
-		t.Errorf("%d rows, %d left, %v; want 1 and 0", rows, left, err)
-	}
-}
-
 func TestConfirmationQueriesInTheDocs(t *testing.T) {
 	t.Parallel()
 	store, conn := newStore(t)

@@ -28,15 +28,6 @@ func wrap(doing string, err error) error {
 	return fmt.Errorf("%s: %w", doing, err)
 }
 
-// unlessNoTable returns nil if a query has failed because a table is missing. The newer tables are created only when a
-// node of this release runs the recorder.
-func unlessNoTable(err error) error {
-	if isException(err, unknownTable) {
-		return nil
-	}
-	return err
-}
-
 // eachRow runs a query. It scans each row into dest, and then calls found.
 func eachRow(ctx context.Context, conn driver.Conn, query string, dest []any, found func()) error {
 	rows, err := conn.Query(ctx, query)

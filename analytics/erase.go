@@ -66,15 +66,12 @@ func (s *Store) despiteRebuild(ctx context.Context, erase func() error) error {
 
 func (s *Store) eraseSubject(ctx context.Context, who *event.DataSubject) error {
 	parameters := mutating(ctx, subjectParameters(who))
-	newer, err1 := s.ifMigrated(ctx, queries.EraseOutcomes)
-	owners, err2 := s.ifOwners(ctx, queries.EraseOwners)
-	if err := errors.Join(err1, err2); err != nil {
+	owners, err := s.ifOwners(ctx, queries.EraseOwners)
+	if err != nil {
 		return err
 	}
-	for _, statement := range slices.Concat(owners, erasures, newer) {
-		err := s.slow.Exec(parameters, subjectQuery(statement, who))
-		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending || statement == queries.EraseMessages // see unlessNoTable
-		if err != nil && (!newTable || !isException(err, unknownTable)) {
+	for _, statement := range slices.Concat(owners, erasures, statementsOf(queries.EraseOutcomes)) {
+		if err := s.slow.Exec(parameters, subjectQuery(statement, who)); err != nil {
 			return fmt.Errorf("erase from ClickHouse: %w", err)
 		}
 	}
@@ -84,46 +81,40 @@ func (s *Store) eraseSubject(ctx context.Context, who *event.DataSubject) error 
 // EraseAgency anonymizes the rows of an agency's deliveries as Erase does, removes the agency from them, and deletes the
 // pending ones. It also covers its audit records and its deleted weddings. The caller first erases each of its other weddings.
 func (s *Store) EraseAgency(ctx context.Context, agency string) error {
-	if missing, err := s.lacksAdditions(ctx); missing || err != nil || agency == "" {
-		return err
+	if agency == "" {
+		return nil
 	}
 	return s.despiteRebuild(ctx, func() error { return s.eraseAgencyRows(ctx, agency) })
 }
 
 func (s *Store) eraseAgencyRows(ctx context.Context, agency string) error {
-	newer, err1 := s.ifMigrated(ctx, queries.EraseAgencyOutcomes)
-	owners, err2 := s.ifOwners(ctx, queries.EraseAgencyOwners)
-	if err := errors.Join(err1, err2); err != nil {
+	owners, err := s.ifOwners(ctx, queries.EraseAgencyOwners)
+	if err != nil {
 		return err
 	}
 	ctx = mutating(ctx, clickhouse.Parameters{
 		"agency": param(agency), "ids": param(idsOfAgency(agency)), "party": param(partiesOfAgency(agency)), "word": event.Erased,
 	})
-	for _, statement := range slices.Concat(owners, newer, strings.Split(queries.EraseAgency, ";\n")) {
+	for _, statement := range slices.Concat(owners, statementsOf(queries.EraseAgencyOutcomes), statementsOf(queries.EraseAgency)) {
 		if err := s.slow.Exec(ctx, statement); err != nil {
 			return fmt.Errorf("erase the agency from ClickHouse: %w", err)
 		}
 	}
-	if err := unlessNoTable(s.slow.Exec(ctx, "ALTER TABLE messages DELETE WHERE "+ofAgency)); err != nil {
+	if err := s.slow.Exec(ctx, "ALTER TABLE messages DELETE WHERE "+ofAgency); err != nil {
 		return fmt.Errorf("erase the agency's messages from ClickHouse: %w", err)
 	}
 	return s.eraseRemains(ctx)
 }
 
-// ifMigrated returns the statements of a file, or none if schema/outcomes.sql has not been applied.
-func (s *Store) ifMigrated(ctx context.Context, file string) ([]string, error) {
-	if missing, err := s.lacksOutcomes(ctx); missing || err != nil {
-		return nil, err
-	}
-	return strings.Split(file, ";\n"), nil
-}
+func statementsOf(file string) []string { return strings.Split(file, ";\n") }
 
-// ifOwners is like ifMigrated, but needs this release's schema. It repeats a statement about TABLE_NAME for each table that has owners.
+// ifOwners returns the statements of a file, or none if the schema has no owners yet, like that of release 1.7.
+// It repeats a statement about TABLE_NAME for each table that has owners.
 func (s *Store) ifOwners(ctx context.Context, file string) (statements []string, err error) {
 	if missing, err := s.lacksOwners(ctx); missing || err != nil {
 		return nil, err
 	}
-	for statement := range strings.SplitSeq(file, ";\n") {
+	for _, statement := range statementsOf(file) {
 		for _, table := range []string{"attempts", "deliveries", "pending_changes", "problem_changes"} {
 			statements = append(statements, strings.ReplaceAll(statement, "TABLE_NAME", table))
 		}
@@ -133,9 +124,6 @@ func (s *Store) ifOwners(ctx context.Context, file string) (statements []string,
 
 // eraseRemains completes an erasure in the rows that it has anonymized, as far as the schema has been migrated.
 func (s *Store) eraseRemains(ctx context.Context) error {
-	if missing, err := s.lacksCauses(ctx); missing || err != nil {
-		return err
-	}
 	statements, err := s.ifOwners(ctx, queries.EraseRemains)
 	if err != nil {
 		return err
@@ -196,20 +184,18 @@ func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64,
 		return 0, fmt.Errorf("count the data subject's rows: %w", err)
 	}
 	count := func(string) { rows++ }
-	outcomes, err1 := s.ifMigrated(ctx, queries.OutcomesIdentified)
-	owners, err2 := s.ifOwners(ctx, queries.OwnersIdentified)
-	err := errors.Join(err1, err2)
-	for _, query := range slices.Concat(outcomes, owners, []string{queries.ConfirmationsOf, queries.PendingIdentified, queries.MessagesOf}) {
+	owners, err := s.ifOwners(ctx, queries.OwnersIdentified)
+	for _, query := range slices.Concat(statementsOf(queries.OutcomesIdentified), owners, []string{queries.ConfirmationsOf, queries.PendingIdentified, queries.MessagesOf}) {
 		err = errors.Join(err, s.rowsOf(ctx, who, query, count))
 	}
 	return rows, err
 }
 
-// rowsOf calls found with each row of a query about a couple or a person. Its table need not exist.
+// rowsOf calls found with each row of a query about a couple or a person.
 func (s *Store) rowsOf(ctx context.Context, who *event.DataSubject, query string, found func(row string)) error {
 	var row string
 	err := eachRow(with(ctx, subjectParameters(who)), s.slow, subjectQuery(query, who), []any{&row}, func() { found(row) })
-	return wrap("read the data subject's rows", unlessNoTable(err))
+	return wrap("read the data subject's rows", err)
 }
 
 // DataOf calls found with each row that names a couple or a person, as a JSON object. Rows of each kind come

@@ -24,7 +24,7 @@ func (s *Store) Messages(ctx context.Context, deliveryID string) (all []MessageR
 	var m MessageRow
 	dest := []any{&m.At, &m.Accepted, &m.Channel, &m.Weddings, &m.Subject, &m.Text}
 	err = eachRow(with(ctx, clickhouse.Parameters{"delivery": param(deliveryID)}), s.conn, queries.Messages, dest, func() { all = append(all, m) })
-	return all, wrap("messages of "+deliveryID, unlessNoTable(err))
+	return all, wrap("messages of "+deliveryID, err)
 }
 
 func newMessageBlock() *block {

@@ -91,7 +91,7 @@ func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err 
 		return int(at), nil, fmt.Errorf("%w: database %s has schema version %d, but this release supports only up to %d; use the newer release, or another database",
 			ErrNewerSchema, s.options.Auth.Database, at, len(steps))
 	}
-	additions, err1 := s.lacksAdditions(ctx)
+	additions, err1 := s.lacksView(ctx, "participants") // the last view of its file, like the others
 	if additions {
 		steps = append(steps, schema.File("additions.sql"))
 	}
@@ -114,22 +114,12 @@ func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err 
 	return int(at), steps[at:], errors.Join(err1, err2, err3, err4, err5)
 }
 
-// lacksAdditions reports whether the last view of schema/additions.sql is known to be missing.
-func (s *Store) lacksAdditions(ctx context.Context) (bool, error) {
-	return s.lacksView(ctx, "participants")
-}
-
-// lacksCauses is like lacksAdditions, for schema/causes.sql.
+// lacksCauses reports whether the last view of schema/causes.sql is known to be missing.
 func (s *Store) lacksCauses(ctx context.Context) (bool, error) {
 	return s.lacksView(ctx, "event_deliveries")
 }
 
-// lacksOutcomes reports whether the last view of schema/outcomes.sql is known to be missing.
-func (s *Store) lacksOutcomes(ctx context.Context) (bool, error) {
-	return s.lacksView(ctx, "integrations")
-}
-
-// lacksOwners is like lacksOutcomes, but is also true if that view is an earlier release's.
+// lacksOwners reports whether the last view of schema/outcomes.sql is known to be missing or an earlier release's.
 func (s *Store) lacksOwners(ctx context.Context) (bool, error) {
 	var found uint64
 	err := s.conn.QueryRow(ctx, "SELECT count() FROM system.columns WHERE database = currentDatabase() AND table = 'integrations' AND name = 'owner'").Scan(&found)

@@ -30,7 +30,7 @@ func (s *Store) eachPending(ctx context.Context, q SLOQuery, step time.Duration,
 	var at uint32
 	var n PendingCount
 	err := eachRow(ctx, s.conn, queries.PendingCounts, []any{&key, &at, &n.Pending, &n.Late}, func() { found(key, time.Unix(int64(at), 0).UTC(), n) })
-	return wrap("count pending deliveries", unlessNoTable(err))
+	return wrap("count pending deliveries", err)
 }
 
 // lateCounts has the late pending deliveries of each key.
@@ -74,7 +74,7 @@ func (s *Store) eachLate(ctx context.Context, q SLOQuery, found func(key string,
 	var overdue bool
 	err := s.conn.QueryRow(with(ctx, clickhouse.Parameters{"late": micros(q.lateBefore())}), queries.PendingOverdue).Scan(&overdue)
 	if !overdue {
-		return wrap("look for late deliveries", unlessNoTable(err))
+		return wrap("look for late deliveries", err)
 	}
 	return s.eachPending(ctx, q, time.Minute, func(key string, at time.Time, n PendingCount) {
 		if n.Late > 0 {

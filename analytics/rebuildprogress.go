@@ -23,7 +23,7 @@ func (s *Store) incompleteBefore(ctx context.Context, from time.Time) (time.Time
 	var before time.Time
 	err := eachRow(ctx, s.conn, "SELECT incomplete_before FROM rebuild_progress", []any{&before}, func() {})
 	if err != nil || !before.After(from) {
-		return time.Time{}, wrap("check that the rollups are complete", unlessNoTable(err))
+		return time.Time{}, wrap("check that the rollups are complete", err)
 	}
 	return before, nil
 }
@@ -31,11 +31,11 @@ func (s *Store) incompleteBefore(ctx context.Context, from time.Time) (time.Time
 // awaitStep waits for the end of the step that a rebuild is taking on any node.
 func (s *Store) awaitStep(ctx context.Context) error {
 	if err := s.catchUp(ctx, "rebuild_steps"); err != nil {
-		return unlessNoTable(err)
+		return err
 	}
 	running, err := rebuild.Attempt(ctx, s.conn)
 	if err != nil || running.IsZero() {
-		return unlessNoTable(err)
+		return err
 	}
 	for backoff.Sleep(ctx, 100*time.Millisecond) {
 		if current, err := rebuild.Attempt(ctx, s.conn); err != nil || !current.Equal(running) {

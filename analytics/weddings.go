@@ -34,7 +34,7 @@ type Participant struct {
 type WeddingScan func(ctx context.Context, found func(*Wedding) error) error
 
 // CopyWeddings copies the weddings, and then deletes the earlier copies on every replica. No two calls on one database
-// may overlap. It does nothing until the table is migrated, so while an earlier release records.
+// may overlap. It does nothing until the table is migrated.
 func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
 	if missing, err := s.lacksCauses(ctx); missing || err != nil {
 		return err
