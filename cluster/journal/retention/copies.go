@@ -90,8 +90,7 @@ func (en *Enforcer) removeUnneededCopies(ctx context.Context, first uint64) erro
 		return err
 	}
 	maps.DeleteFunc(copies, func(_, seq uint64) bool { return needed[seq] })
-	_, err = en.Space.RemoveWork(ctx, slices.Collect(maps.Keys(copies)))
-	return err
+	return en.Space.RemoveWork(ctx, slices.Collect(maps.Keys(copies)))
 }
 
 // workIndex lists the entries of the work stream that need events or are copies of events. It reads each entry of

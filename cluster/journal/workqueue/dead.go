@@ -52,7 +52,7 @@ func (ds *DeadStore) AddDeadLetter(ctx context.Context, l *event.DeadLetter) err
 		return fmt.Errorf("dead-lettering %s: %w", l.Delivery.ID, err)
 	}
 	id := l.Delivery.ID + ":" + strconv.Itoa(l.Delivery.Replay)
-	_, _, err = ds.cfg.Syncer.WriteAfterEvents(ctx, layout.Dead, l.Delivery.EventSeq, func() (uint64, error) {
+	_, err = ds.cfg.Syncer.WriteAfterEvents(ctx, layout.Dead, l.Delivery.EventSeq, func() (uint64, error) {
 		at, err := ds.cfg.Conns.Writer.Publish(ctx, deadSubject(l.Delivery.Integration, l.HasUnknownName()), id, data)
 		return at.Seq, err
 	})

@@ -193,6 +193,5 @@ func (q ReviewQueue) Remove(ctx context.Context, entries ...event.QueueEntry) er
 	for i, e := range entries {
 		seqs[i] = e.Seq
 	}
-	_, err := q.store.Space.RemoveWork(ctx, seqs)
-	return err
+	return q.store.Space.RemoveWork(ctx, seqs)
 }

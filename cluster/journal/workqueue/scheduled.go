@@ -21,6 +21,5 @@ func (q scheduledQueue) Put(ctx context.Context, prefix, subject string, d *even
 }
 
 func (q scheduledQueue) Remove(ctx context.Context, seqs ...uint64) error {
-	_, err := q.store.Space.RemoveWork(ctx, seqs)
-	return err
+	return q.store.Space.RemoveWork(ctx, seqs)
 }

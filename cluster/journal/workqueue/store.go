@@ -81,7 +81,7 @@ func (wq *Store) putTogether(ctx context.Context, prefix string, subject func(*e
 	if err != nil {
 		return 0, err
 	}
-	last, _, err = wq.Syncer.WriteAfterEvents(ctx, layout.Work, newestEvent(ds), func() (last uint64, err error) {
+	last, err = wq.Syncer.WriteAfterEvents(ctx, layout.Work, newestEvent(ds), func() (last uint64, err error) {
 		for i, first, size := 0, 0, 0; i < len(msgs) && err == nil; i++ {
 			if size += len(msgs[i].Data); size >= parkBytes || i == len(msgs)-1 {
 				last, err = wq.Conns.WriteBatch(ctx, msgs[first:i+1])
@@ -96,7 +96,7 @@ func (wq *Store) putTogether(ctx context.Context, prefix string, subject func(*e
 // PutWork stores deliveries and returns their highest position when all are durable. After an error, any of them
 // may have been stored.
 func (wq *Store) PutWork(ctx context.Context, doing, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
-	last, _, err = wq.Syncer.WriteAfterEvents(ctx, layout.Work, newestEvent(ds), func() (uint64, error) { return wq.writeWork(ctx, prefix, subject, ds) })
+	last, err = wq.Syncer.WriteAfterEvents(ctx, layout.Work, newestEvent(ds), func() (uint64, error) { return wq.writeWork(ctx, prefix, subject, ds) })
 	return last, wq.Jet.Fail(doing, layout.WithFullPart(layout.Work, err))
 }
 

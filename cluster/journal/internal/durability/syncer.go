@@ -133,13 +133,11 @@ func (sy *Syncer) Events(ctx context.Context, seq uint64) error {
 }
 
 // WriteAfterEvents syncs the events up to eventSeq, calls write, and syncs the named stream up to the sequence
-// that write returns. If write fails, its messages are synced all the same. synced is false if they may not be on
-// disk.
-func (sy *Syncer) WriteAfterEvents(ctx context.Context, name string, eventSeq uint64, write func() (uint64, error)) (last uint64, synced bool, err error) {
+// that write returns. If write fails, its messages are synced all the same.
+func (sy *Syncer) WriteAfterEvents(ctx context.Context, name string, eventSeq uint64, write func() (uint64, error)) (last uint64, err error) {
 	if err := sy.Stream(ctx, layout.Events, eventSeq); err != nil {
-		return 0, false, err
+		return 0, err
 	}
 	last, err = write()
-	failed := sy.Stream(ctx, name, last)
-	return last, failed == nil, cmp.Or(err, failed)
+	return last, cmp.Or(err, sy.Stream(ctx, name, last))
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,29 +49,18 @@ func (sp *Manager) Remove(ctx context.Context, name string, seq uint64) error {
 // RemoveAtOnce is the number of deletions that are requested concurrently.
 const RemoveAtOnce = 64
 
-// RemoveWork deletes deliveries, RemoveAtOnce at a time, and returns those that may not have been deleted.
-func (sp *Manager) RemoveWork(ctx context.Context, seqs []uint64) (left []uint64, err error) {
-	for len(seqs) > 0 {
-		some := seqs[:min(len(seqs), RemoveAtOnce)]
-		errs := make([]error, len(some))
+// RemoveWork deletes deliveries, RemoveAtOnce at a time. After an error, any of them may remain.
+func (sp *Manager) RemoveWork(ctx context.Context, seqs []uint64) error {
+	for some := range slices.Chunk(seqs, RemoveAtOnce) {
 		var asked job.Group
-		for i, seq := range some {
-			asked.Go(func() error {
-				errs[i] = sp.Remove(ctx, layout.Work, seq)
-				return nil
-			})
+		for _, seq := range some {
+			asked.Go(func() error { return sp.Remove(ctx, layout.Work, seq) })
 		}
-		_ = asked.Wait() // the errors are in errs
-		for i, e := range errs {
-			if e != nil {
-				left, err = append(left, some[i]), e
-			}
-		}
-		if seqs = seqs[len(some):]; err != nil {
-			return append(left, seqs...), err
+		if err := asked.Wait(); err != nil {
+			return err
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // Overwrite is the option of RemoveAs that also overwrites the message's bytes on disk.
