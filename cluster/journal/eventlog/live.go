@@ -18,13 +18,7 @@ import (
 )
 
 // Entry is one event of a channel. Data is the event's JSON as stored; the receiver may keep it.
-type Entry struct {
-	Seq     uint64
-	Prev    uint64 // sequence of the channel's previous event; 0 if none or unknown
-	Since   uint64 // set by Live if Prev is 0: the channel has no events between Since and Seq
-	Channel string
-	Data    []byte
-}
+type Entry = live.Entry
 
 // Live calls fn for each event that is appended to a matching channel after Live returns. pattern is a channel
 // name or a pattern with *, ** and {name}, as in event.ParsePattern. For a channel name, fn may also get events
@@ -43,7 +37,7 @@ func (el *EventStore) Live(pattern string, fn func(Entry)) (stop func(), err err
 	if err != nil {
 		return nil, err
 	}
-	stop, err = el.cfg.Hub().Listen(subject, func(e live.Entry) { fn(Entry(e)) })
+	stop, err = el.cfg.Hub().Listen(subject, fn)
 	return stop, el.cfg.Jet.Fail("listening to "+pattern, err)
 }
 

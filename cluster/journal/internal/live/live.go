@@ -25,11 +25,13 @@ import "sync/atomic"
 // listener can detect the gap from Entry.Prev.
 const laneSize = 8192
 
-// Entry is one event of a channel; see journal.Entry.
+// Entry is one event of a channel.
 type Entry struct {
-	Seq, Prev, Since uint64
-	Channel          string
-	Data             []byte
+	Seq     uint64
+	Prev    uint64 // sequence of the channel's previous event; 0 if none or unknown
+	Since   uint64 // set by Live if Prev is 0: the channel has no events between Since and Seq
+	Channel string
+	Data    []byte
 }
 
 // Hub delivers new events to listeners. It is safe for concurrent use.
