@@ -68,12 +68,6 @@ Examples:
     wedsync keys create alice --owner supplierId=42 --channel 'supplier:dashboard:{supplierId}' --scope integrations:read,integrations:write,secrets:write,dead-letters:read,dead-letters:replay`
 }
 
-// createdKey is the response of POST /api/keys.
-type createdKey struct {
-	access.Key
-	Text string `json:"key"`
-}
-
 func (c keysCreateCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	scopes := cli.Convert(c.Scope, func(s access.Scope) string { return string(s) })
 	k := api.Key{Name: c.Name, Scopes: scopes, Owner: c.Owner, Channels: c.Channel}
@@ -83,11 +77,11 @@ func (c keysCreateCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer)
 			return cli.Usagef("--expires %q must be an RFC 3339 time or a duration such as 90d", c.Expires)
 		}
 	}
-	made, text, err := cli.Decode[createdKey](node.Response(node.Raw.CreateKey(ctx, k, nil)))
+	made, text, err := cli.Decode[api.NewKey](node.Response(node.Raw.CreateKey(ctx, k, nil)))
 	if err != nil {
 		return err
 	}
-	return p.Result(text, "created key %s for %s; copy it now, because it is shown only once:\n%s", made.ID, cli.Plain(made.Name), cli.Plain(made.Text))
+	return p.Result(text, "created key %s for %s; copy it now, because it is shown only once:\n%s", made.ID, cli.Plain(made.Name), cli.Plain(made.Key))
 }
 
 // parseExpiry parses an RFC 3339 time, or a duration that is added to now.

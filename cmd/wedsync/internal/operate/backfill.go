@@ -32,14 +32,6 @@ would overwrite a newer update sent since the run started.
     wedsync integrations backfill alices-crm --since 24h`
 }
 
-// backfillPart is one response of POST /api/integrations/{id}/backfill.
-type backfillPart struct {
-	Since time.Time `json:"since"`
-	Until time.Time `json:"until"`
-	Start time.Time `json:"start"`
-	resend.BackfillPart
-}
-
 // backfillSum holds the totals of a run.
 type backfillSum struct {
 	Run        string                 `json:"run"`
@@ -62,7 +54,7 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cl
 		if !c.DryRun { // the key makes the node repeat its earlier response for a part that is already done
 			params.IdempotencyKey = fmt.Sprintf("%s:%s:%d", c.ID, sum.Run, in.After)
 		}
-		part, _, err := cli.Decode[backfillPart](node.Retry(ctx, func() (any, error) {
+		part, _, err := cli.Decode[api.Backfilled](node.Retry(ctx, func() (any, error) {
 			return node.Raw.BackfillIntegration(ctx, c.ID, in, &params)
 		}))
 		if err != nil && !c.DryRun {
@@ -72,9 +64,7 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cl
 		}
 		sum.Since, sum.Until, sum.Start = part.Since, part.Until, cmp.Or(sum.Start, part.Start)
 		for _, e := range part.Events {
-			n := e.Events
-			e.Events = 0
-			counts[e] += n
+			counts[resend.BackfillCount{Channel: e.Channel, Type: e.Type}] += e.Events
 		}
 		sum.Sent, sum.Superseded, sum.Dead = sum.Sent+part.Sent, sum.Superseded+part.Superseded, sum.Dead+part.Dead
 		if part.Next == 0 {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -53,21 +52,6 @@ The command then checks again, and fails if any data remains or if a setting sti
 lists places that it cannot reach, such as backups, and how long the data stays there.`
 }
 
-// dataCounts counts the stored items about a couple or a person.
-type dataCounts struct {
-	eraser.Erased
-	Weddings, Contacts, Calendars, Portal, Rows int
-}
-
-func (w dataCounts) none() bool { return w == dataCounts{} }
-
-type eraseResult struct {
-	Analytics     bool
-	Removed, Left dataCounts
-	Settings      []struct{ Kind, ID string }
-	Elsewhere     []struct{ What, Until string }
-}
-
 // Run runs the command.
 func (c EraseCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer, w cli.World) error {
 	if err := c.check(); err != nil {
@@ -85,7 +69,7 @@ func (c EraseCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer, w cl
 	if !p.JSON {
 		defer cli.PrintElapsed(w.Stderr)()
 	}
-	got, text, err := cli.Decode[eraseResult](node.Retry(ctx, func() (any, error) {
+	got, text, err := cli.Decode[api.ErasedWedding](node.Retry(ctx, func() (any, error) {
 		if c.Person != "" {
 			return node.Raw.ErasePerson(ctx, api.ErasePersonInputBody{Person: c.Person, DryRun: c.DryRun}, nil)
 		}
@@ -100,12 +84,12 @@ func (c EraseCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer, w cl
 	if p.JSON {
 		err = p.Object(text)
 	} else {
-		err = got.print(p)
+		err = printErasure(p, got)
 	}
 	switch {
 	case err != nil || c.DryRun:
 		return err
-	case !got.Left.none():
+	case got.Left != api.DataCounts{}:
 		return errors.New("some data remains, possibly because new events are still being published; run the command again")
 	case len(got.Settings) > 0:
 		return errors.New("some settings still mention this wedding or person; change or delete them")
@@ -119,9 +103,9 @@ const retriedWarning = "the request was retried, so these counts omit data remov
 // deleteCommands maps each kind of setting to the command that deletes it.
 var deleteCommands = map[string]string{"integration": "integrations delete", "mapping": "mappings delete", "key": "keys revoke"}
 
-func (e eraseResult) print(p cli.Printer) error {
-	row := func(name string, w dataCounts) []string {
-		return cli.Numbers(name, w.Events, w.Deliveries, w.DeadLetters, w.Clients, w.Calendars, w.Portal, w.Records, w.Rows, w.Weddings, w.Contacts)
+func printErasure(p cli.Printer, e api.ErasedWedding) error {
+	row := func(name string, w api.DataCounts) []string {
+		return cli.Numbers(name, w.Events, w.Deliveries, w.DeadLetters, w.Clients, w.Calendars, w.Portal, w.Records, int(w.Rows), w.Weddings, w.Contacts)
 	}
 	err := p.Table([]string{"", "events", "deliveries", "dead letters", "profiles", "calendars", "portal", "records", "rows", "weddings", "contacts"}, [][]string{row("removed", e.Removed), row("left", e.Left)})
 	if !e.Analytics {

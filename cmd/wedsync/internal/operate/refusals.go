@@ -17,16 +17,9 @@ import (
 // checkBatchSize is the number of plan steps that one request validates.
 const checkBatchSize = 500
 
-// refusal is the node's reason for rejecting a manifest entry.
-type refusal struct {
-	Kind string `json:"kind"`
-	ID   string `json:"id"`
-	cli.ProblemError
-}
-
 // checkReport is the node's response to a [checkRequest].
 type checkReport struct {
-	Refused          []refusal
+	Refused          []api.Refused
 	UnchangedSecrets map[string][]string // names by integration ID
 }
 
@@ -124,7 +117,7 @@ func (s desired) checkRequest(part []applyStep) checkRequest {
 }
 
 // refusalErrors converts a refusal into one error per field, or a single error if it names no field.
-func (s desired) refusalErrors(name string, r refusal) (all []error) {
+func (s desired) refusalErrors(name string, r api.Refused) (all []error) {
 	if len(r.Errors) == 0 {
 		return []error{s.ErrorAt(r.Kind, r.ID, "", fmt.Sprintf("%s: %s (%s)", name, r.Detail, r.Code))}
 	}
