@@ -102,11 +102,6 @@ func Section[T any](p Printer, items []T, head []string, row func(T) []string) e
 // Confirm asks a question, and returns an error unless the answer is yes.
 func (p Printer) Confirm(stdin io.Reader, question string) error {
 	p.Say("%s [y/N]", question)
-	return ReadConfirmation(stdin)
-}
-
-// ReadConfirmation returns an error unless the next line says yes.
-func ReadConfirmation(stdin io.Reader) error {
 	answer, _ := bufio.NewReader(stdin).ReadString('\n')
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
 		return errors.New("nothing was changed")

@@ -199,7 +199,10 @@ func (c integrationsHealthCmd) Run(ctx context.Context, node *cli.Client, p cli.
 		}
 	}
 	if c.ID == "" {
-		return cli.ListAll(node, p, healthPages(ctx, node), head, row)
+		pages := func(after string) (any, error) {
+			return node.Raw.IntegrationsHealth(ctx, &api.IntegrationsHealthParams{After: after})
+		}
+		return cli.ListAll(node, p, pages, head, row)
 	}
 	one, _, err := cli.Decode[event.Health](node.Response(node.Raw.IntegrationHealth(ctx, c.ID, nil)))
 	if err != nil {
@@ -262,11 +265,5 @@ const pageSize = 1000
 func integrationPages(ctx context.Context, node *cli.Client) cli.Pages {
 	return func(after string) (any, error) {
 		return node.Raw.ListIntegrations(ctx, &api.ListIntegrationsParams{After: after, Limit: pageSize})
-	}
-}
-
-func healthPages(ctx context.Context, node *cli.Client) cli.Pages {
-	return func(after string) (any, error) {
-		return node.Raw.IntegrationsHealth(ctx, &api.IntegrationsHealthParams{After: after})
 	}
 }

@@ -32,16 +32,12 @@ After an accident, restore the rows instead, which ends the wait without a messa
 the suppliers and cannot be undone. It covers only the entries that are shown.`
 }
 
-func (c outboxApproveCmd) Run(ctx context.Context, w cli.World, p cli.Printer) error {
+func (c outboxApproveCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer) error {
 	if p.JSON && !c.DryRun && !c.Yes {
 		return cli.Usagef("cannot ask for confirmation with --json; pass --yes or --dry-run")
 	}
 	if c.Wedding != "" && len(c.IDs) > 0 {
 		return cli.Usagef("pass either IDs or --wedding, not both")
-	}
-	node, err := c.Client()
-	if err != nil {
-		return err
 	}
 	waits, err := c.selected(ctx, node)
 	if err != nil {

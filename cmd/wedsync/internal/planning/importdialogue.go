@@ -164,7 +164,7 @@ func (r importRun) dialogue(ctx context.Context, in importer.Import) error {
 
 // reviewRows shows the rows once, and applies the person's corrections to the request.
 func (r importRun) reviewRows(ctx context.Context, in *importer.Import, choices fileChoices) (agreed bool, err error) {
-	preview, err := r.interview(ctx, *in)
+	preview, err := r.checkWith(ctx, *in, r.interview)
 	if err != nil {
 		return false, err
 	}

@@ -47,13 +47,9 @@ func (r importRun) checkWith(ctx context.Context, in importer.Import, answer fun
 	}
 }
 
-// check checks a file for a caller who cannot be asked. It puts off the questions that allow it, and stops at mistakes.
-func (r importRun) check(ctx context.Context, in importer.Import) (importPreview, error) {
-	return r.checkWith(ctx, in, func(_ importPreview, q importer.ImportQuestion) (string, error) { return r.putOff(q) })
-}
-
-// putOff returns the answer that leaves the doubtful part out, or "" if there is none or --answer has a wrong value.
-func (r importRun) putOff(q importer.ImportQuestion) (string, error) {
+// putOff answers for a caller who cannot be asked. It returns the answer that leaves the doubtful part out,
+// or "" if there is none or --answer has a wrong value.
+func (r importRun) putOff(_ importPreview, q importer.ImportQuestion) (string, error) {
 	if given := r.Answer[q.ID]; q.Later != "" && given != "" {
 		return "", cli.Usagef("%.40q is not an answer to this question:\n%s", given, strings.Join(cli.Convert(withChoices(q), cli.Plain), "\n")+nothingChanged)
 	}
@@ -63,15 +59,13 @@ func (r importRun) putOff(q importer.ImportQuestion) (string, error) {
 	return answerLater, nil
 }
 
-// interview checks a file, and asks its questions in the terminal.
-func (r importRun) interview(ctx context.Context, in importer.Import) (importPreview, error) {
-	return r.checkWith(ctx, in, func(preview importPreview, q importer.ImportQuestion) (string, error) {
-		if len(preview.Mistakes) > 0 && q.ID != "mistakes" {
-			return "", nil
-		}
-		cli.ShowNotes(r.p.Out, preview.Mistakes)
-		return r.ask(q)
-	})
+// interview asks a question in the terminal, unless the file has mistakes that come first.
+func (r importRun) interview(preview importPreview, q importer.ImportQuestion) (string, error) {
+	if len(preview.Mistakes) > 0 && q.ID != "mistakes" {
+		return "", nil
+	}
+	cli.ShowNotes(r.p.Out, preview.Mistakes)
+	return r.ask(q)
 }
 
 // ask returns the choice whose number is typed. An empty line puts the question off, or else ends the command.

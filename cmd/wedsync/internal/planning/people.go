@@ -40,7 +40,7 @@ func (c peopleListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer)
 			return node.Explain(err)
 		}
 	}
-	all, err := cli.FetchAll[api.Key](node, peoplePages(ctx, node))
+	all, err := fetchPeople(ctx, node)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ type personArg struct {
 }
 
 func (c personArg) find(ctx context.Context, node *cli.Client) (api.Key, error) {
-	all, err := cli.FetchAll[api.Key](node, peoplePages(ctx, node))
+	all, err := fetchPeople(ctx, node)
 	found := slices.DeleteFunc(all, func(k api.Key) bool { return k.ID != c.Person && !strings.EqualFold(k.Email, c.Person) })
 	switch {
 	case err != nil:
@@ -150,8 +150,8 @@ func (c peopleRemoveCmd) Run(ctx context.Context, node *cli.Client, p cli.Printe
 	return cli.PrintDone(p, cli.Plain(person.Email)+" removed", map[string]string{"id": person.ID})
 }
 
-func peoplePages(ctx context.Context, node *cli.Client) cli.Pages {
-	return func(after string) (any, error) {
+func fetchPeople(ctx context.Context, node *cli.Client) ([]api.Key, error) {
+	return cli.FetchAll[api.Key](node, func(after string) (any, error) {
 		return node.Raw.ListPeople(ctx, &api.ListPeopleParams{After: after})
-	}
+	})
 }

@@ -56,12 +56,6 @@ func (c weddingsAskCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer
 	return p.Result(r, "sending the current facts to %s", cli.Plain(r.Name))
 }
 
-// visibleRecipients returns a wedding's recipients, or none if the API key may see only its facts.
-func visibleRecipients(ctx context.Context, node *cli.Client, id string) ([]api.Recipient, error) {
-	all, err := visibleTable(ctx, node, id)
-	return all.Items, err
-}
-
 // visibleTable returns the recipients that the key may see, including the removed suppliers.
 func visibleTable(ctx context.Context, node *cli.Client, id string) (api.Recipients, error) {
 	all, err := node.API.Recipients(ctx, id)

@@ -31,11 +31,11 @@ func (c weddingsReadCmd) Run(ctx context.Context, node *cli.Client, p cli.Printe
 		}
 	}
 	if c.Recipient != "" && len(marked) == 0 {
-		rows, err := visibleRecipients(ctx, node, c.ID)
+		table, err := visibleTable(ctx, node, c.ID)
 		if err != nil {
 			return err
 		}
-		if !slices.ContainsFunc(rows, func(r api.Recipient) bool { return r.ID == c.Recipient }) {
+		if !slices.ContainsFunc(table.Items, func(r api.Recipient) bool { return r.ID == c.Recipient }) {
 			return fmt.Errorf("the wedding has no recipient %q; see \"wedsync weddings show\"", c.Recipient)
 		}
 	}

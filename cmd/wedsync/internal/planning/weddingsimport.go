@@ -93,11 +93,11 @@ func readImportFile(name string, stdin io.Reader) ([]byte, error) {
 
 // inOneStep imports a file, and sends its messages with it.
 func (r importRun) inOneStep(ctx context.Context, in importer.Import) error {
-	check := r.check
+	answer := r.putOff
 	if r.canAsk() {
-		check = r.interview
+		answer = r.interview
 	}
-	preview, err := check(ctx, in)
+	preview, err := r.checkWith(ctx, in, answer)
 	if err != nil {
 		return err
 	}
@@ -207,21 +207,13 @@ func importSummary(report *importer.ImportReport) string {
 	return text
 }
 
-func (r importRun) mustConfirm(preview importPreview) bool {
-	if r.Yes || r.DryRun {
-		return false
-	}
-	if preview.Updated+preview.Deliveries+len(preview.Doubts) > 0 {
-		return true
-	}
-	return cli.Terminal(r.w.Stdin) && preview.Proposals+len(preview.Skipped) > 0
-}
-
 func (r importRun) canAsk() bool { return cli.Terminal(r.w.Stdin) && !r.p.JSON && r.File != "-" }
 
 func (r importRun) confirm(preview importPreview) error {
+	affectsOthers := preview.Updated+preview.Deliveries+len(preview.Doubts) > 0
+	leavesOut := cli.Terminal(r.w.Stdin) && preview.Proposals+len(preview.Skipped) > 0
 	switch {
-	case !r.mustConfirm(preview):
+	case r.Yes, !affectsOthers && !leavesOut:
 		return nil
 	case !r.canAsk():
 		return cli.Usage(errors.New("cannot ask you to confirm the changes without a terminal, or with --json or standard input; pass --yes or --dry-run" + nothingChanged))

@@ -29,7 +29,7 @@ func TestImportAsksInATerminal(t *testing.T) {
 	typed := strings.NewReader("seven\n2\n1\n\ny\n")
 	r := importRun{node: node, w: cli.World{Stdin: typed}, p: cli.Printer{Out: &out}}
 	file := "Couple,Date,Time,Status\nIda & Bo,2025-06-19,7:30,Booked\nKim & Lu,2025-07-17,,Option\n"
-	preview, err := r.interview(t.Context(), importer.Import{File: []byte(file), TimeZone: "UTC", DryRun: true})
+	preview, err := r.checkWith(t.Context(), importer.Import{File: []byte(file), TimeZone: "UTC", DryRun: true}, r.interview)
 	if err != nil || preview.Blocked() || len(preview.Weddings) != 1 || !strings.Contains(preview.Weddings[0].Start, "T19:30") {
 		t.Fatalf("got %+v, %v after\n%s", preview.ImportReport, err, &out)
 	}
