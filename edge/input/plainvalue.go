@@ -1,6 +1,9 @@
 package input
 
-import "encoding/json"
+import (
+	"bytes"
+	"encoding/json"
+)
 
 // PlainValue returns a JSON string as text, and any other value as JSON.
 func PlainValue(raw json.RawMessage) (text string) {
@@ -8,4 +11,13 @@ func PlainValue(raw json.RawMessage) (text string) {
 		return string(raw)
 	}
 	return text
+}
+
+// Indent pretty-prints JSON. It returns any other text unchanged.
+func Indent(text string) string {
+	var b bytes.Buffer
+	if json.Indent(&b, []byte(text), "", "  ") != nil {
+		return text
+	}
+	return b.String()
 }

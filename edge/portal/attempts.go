@@ -1,14 +1,13 @@
 package portal
 
 import (
-	"bytes"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
@@ -46,7 +45,7 @@ func (p *Portal) showAttempts(v *visit) (http.Handler, error) {
 	}
 	if t.request == nil && t.letter > 0 {
 		if l, err := v.Deliveries.DeadLetter(v.Context(), deliveries.DeadRef{Seq: t.letter}); err == nil {
-			t.body = string(l.Letter.Delivery.Body)
+			t.body = input.Indent(string(l.Letter.Delivery.Body))
 		}
 	}
 	return v.show(http.StatusOK, v.topicName(t.kind), sentPath, attemptsPage(v, &t)), nil
@@ -90,14 +89,5 @@ func (v *visit) trace(id string) (t trace, _ error) {
 func requestText(r *routing.PreviewRequest) string {
 	var b strings.Builder
 	_ = http.Header(r.Header).Write(&b) // a Builder cannot fail
-	return b.String() + "\n" + indented(r.Body)
-}
-
-// indented returns a body with indentation if it is JSON.
-func indented(body string) string {
-	var b bytes.Buffer
-	if json.Indent(&b, []byte(body), "", "  ") != nil {
-		return body
-	}
-	return b.String()
+	return b.String() + "\n" + input.Indent(r.Body)
 }

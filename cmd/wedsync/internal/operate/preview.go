@@ -1,9 +1,7 @@
 package operate
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -12,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/input"
 )
 
 type integrationsPreviewCmd struct {
@@ -70,7 +69,7 @@ func showPreview(p cli.Printer, v routing.Preview) {
 		for _, name := range slices.Sorted(maps.Keys(r.Header)) {
 			p.Say("%s: %s", name, cli.Plain(strings.Join(r.Header[name], ", ")))
 		}
-		p.Say("\n%s", readable(r.Body))
+		p.Say("\n%s", lines(input.Indent(r.Body)))
 	}
 	if m := v.Mail; m != nil {
 		p.Say("\nmail through %s", cli.Plain(m.Server))
@@ -82,15 +81,6 @@ func showPreview(p cli.Printer, v routing.Preview) {
 			p.Say("%s", lines(m.Calendar))
 		}
 	}
-}
-
-// readable indents a body that is JSON.
-func readable(body string) string {
-	var out bytes.Buffer
-	if json.Indent(&out, []byte(body), "", "  ") != nil {
-		return lines(body)
-	}
-	return lines(out.String())
 }
 
 // lines applies plain to each line of text.

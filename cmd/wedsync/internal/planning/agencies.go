@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/file"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/input"
 )
 
 // agencyWait is the request timeout for an agency's export or erasure. It is longer than the node's own limit.
@@ -65,11 +66,7 @@ func showAgency(p cli.Printer, agency api.Agency) error {
 		return err
 	}
 	return cli.List(p, slices.Sorted(maps.Keys(settings)), []string{"setting", "value"}, func(name string) []string {
-		var text string
-		if json.Unmarshal(settings[name], &text) != nil {
-			text = string(settings[name])
-		}
-		return []string{name, text}
+		return []string{name, input.PlainValue(settings[name])}
 	})
 }
 

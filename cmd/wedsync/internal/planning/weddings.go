@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/input"
 )
 
 // WeddingsCmd is "wedsync weddings".
@@ -169,9 +170,5 @@ func printWeddingSections(p cli.Printer, w api.Wedding, participants []api.Parti
 
 // factText returns a fact's value for a table. A string loses its quotes.
 func factText(value json.RawMessage) string {
-	var text string
-	if json.Unmarshal(value, &text) != nil {
-		text = string(value)
-	}
-	return cli.Short(text, 60)
+	return cli.Short(input.PlainValue(value), 60)
 }

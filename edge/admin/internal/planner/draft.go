@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/runsheets"
@@ -128,7 +129,7 @@ func (x *weddingView) draftConflict(c editing.DraftConflict, d *editing.DraftVie
 		label, inputs[clockInput] = "The date or the ceremony’s time", current.Get(clockInput)
 	}
 	words := func(value string) string { return cmp.Or(x.value(c.Fact, value, ""), "empty") }
-	values := " It is now " + words(c.Value) + ", and the draft has " + words(factText(d.Facts[c.Fact])) + "."
+	values := " It is now " + words(c.Value) + ", and the draft has " + words(input.PlainValue(d.Facts[c.Fact])) + "."
 	return draftConflict{DraftConflict: c, Inputs: inputs, Text: label + " has changed" + since + values}
 }
 

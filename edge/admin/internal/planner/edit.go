@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/weddings"
@@ -52,7 +53,7 @@ func (x *weddingView) inputsWith(changes map[string]json.RawMessage) url.Values 
 		}
 	}
 	for name, raw := range changes {
-		setInput(all, name, factText(raw))
+		setInput(all, name, input.PlainValue(raw))
 	}
 	return all
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/participants"
@@ -279,15 +280,7 @@ func (x *weddingView) current(fact string) string {
 	case facts.Status:
 		return x.Status
 	}
-	return factText(x.Facts[fact].Value)
-}
-
-// factText returns a fact's JSON value as text, which is empty for null.
-func factText(raw json.RawMessage) (text string) {
-	if json.Unmarshal(raw, &text) != nil {
-		return string(raw)
-	}
-	return text
+	return input.PlainValue(x.Facts[fact].Value)
 }
 
 // details returns the facts that have a value.
