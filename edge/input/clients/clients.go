@@ -10,39 +10,21 @@ import (
 	"github.com/wedsync/wedsync/edge/input/table"
 )
 
-// Options resolves ambiguities in a file.
-type Options struct {
-	Dates    string            // "dmy" or "mdy", for dates such as 03/04/2027; "" requires the column to settle the order
-	Encoding string            // the encoding of a non-Unicode CSV file, such as windows-1252
-	Sheet    string            // the Excel sheet to read; "" finds the sheet that contains clients
-	Columns  map[string]string // maps column titles to fields; an empty field ignores the column
-	IDFrom   string            // "email" or "name" derives each id from that value; "" requires a column of ids
-}
-
 // Table is the result of [Read].
 type Table struct {
-	Columns  []Column
+	Columns  []table.Column
 	Profiles []event.Profile
 	Lines    []int    // the line or Excel row of each profile
 	Notes    []string // how the file was interpreted, for a person to check
 }
 
-// Column is a column of a table.
-type Column struct {
-	Title string
-	Field string // the profile field, or "" if the column is ignored
-}
-
 // Read parses a CSV or Excel table of clients. Its error lists up to 20 mistakes.
-func Read(raw []byte, o Options) (*Table, error) {
-	file, err := schema.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom})
+func Read(raw []byte, o table.Options) (*Table, error) {
+	file, err := schema.Read(raw, o)
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{}
-	for _, c := range file.Columns {
-		t.Columns = append(t.Columns, Column{c.Title, c.Field})
-	}
+	t := &Table{Columns: file.Columns}
 	wrong := file.Each(func(r *table.Record) {
 		if p := profile(r); len(r.Errors) == 0 {
 			t.Profiles, t.Lines = append(t.Profiles, p), append(t.Lines, r.Line)

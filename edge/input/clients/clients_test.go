@@ -38,19 +38,19 @@ func TestCommonCSVFormats(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		text    string
-		options clients.Options
+		options table.Options
 		line    int
 	}{
 		"German":           {text: german, line: 4},
 		"with a mark":      {text: "\uFEFF" + german, line: 4},
 		"of an old Mac":    {text: strings.ReplaceAll(german, "\n", "\r"), line: 4},
 		"UTF-16 with tabs": {text: string(in16(strings.ReplaceAll(strings.ReplaceAll(german, "Schloss;", "Schloss:"), ";", "\t"))), line: 4},
-		"Windows-1252":     {text: latin, options: clients.Options{Encoding: "windows-1252"}, line: 4},
+		"Windows-1252":     {text: latin, options: table.Options{Encoding: "windows-1252"}, line: 4},
 		"French": {text: "sep=,\r\nNuméro client,Nom complet,Courriel,Téléphone,Date du mariage,Lieu,Remarques\r\n" +
 			"0017,Zoë Özdemir & Tom,zoe@example.com,+49 151 2345678,29 mai 2027,Schloss; Garten,vegan\r\n", line: 3},
 		"by option": {
 			text: "Code,Who,E-mail,Cell,When,Where,Notes,Name\n0017,Zoë Özdemir & Tom,zoe@example.com,+49 151 2345678,05/29/27,Schloss; Garten,vegan,ours\n", line: 2,
-			options: clients.Options{Dates: "mdy", Columns: map[string]string{"Code": "clientId", "Who": "name", "When": "weddingDate", "Where": "venue", "Name": ""}},
+			options: table.Options{Dates: "mdy", Columns: map[string]string{"Code": "clientId", "Who": "name", "When": "weddingDate", "Where": "venue", "Name": ""}},
 		},
 	} {
 		got, err := clients.Read([]byte(c.text), c.options)
@@ -66,7 +66,7 @@ func TestCommonCSVFormats(t *testing.T) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
-	got, err := clients.Read([]byte("ID,Vorname,Nachname,Braut,Bräutigam,Handy,Mobil,Notes,Comments\n1,Ada,Lovelace,,,,0170 1,a,b\n2,,,Eva,Max,1,2,,\n"), clients.Options{})
+	got, err := clients.Read([]byte("ID,Vorname,Nachname,Braut,Bräutigam,Handy,Mobil,Notes,Comments\n1,Ada,Lovelace,,,,0170 1,a,b\n2,,,Eva,Max,1,2,,\n"), table.Options{})
 	if err != nil || got.Profiles[0].Name != "Ada Lovelace" || got.Profiles[1].Name != "Eva & Max" || got.Profiles[0].Phone != "0170 1" || got.Profiles[0].Notes != "a\nb" {
 		t.Errorf("names in parts: %+v, %v", got, err)
 	}
@@ -80,7 +80,7 @@ func TestDatesAreNeverGuessed(t *testing.T) {
 		"2027-07-03 00:00:00": "2027-07-03", "31/12/2027 16:30": "2027-12-31", "2027-07-03T16:00:00+02:00": "2027-07-03T16:00:00+02:00",
 		"03/07/2027": "ambiguous", "3.7.2027": "ambiguous", "31/12/27": "ambiguous", "30.02.2027": "calendar date", "summer": "is not a date", "46200": "is not a date",
 	} {
-		got, err := clients.Read([]byte("id;name;date\n1;A;"+text+"\n"), clients.Options{})
+		got, err := clients.Read([]byte("id;name;date\n1;A;"+text+"\n"), table.Options{})
 		if err != nil {
 			if !strings.HasPrefix(err.Error(), "line 2: date: ") || !strings.Contains(err.Error(), want) {
 				t.Errorf("%s: %v, not %s", text, err, want)
@@ -90,7 +90,7 @@ func TestDatesAreNeverGuessed(t *testing.T) {
 		}
 	}
 	for order, want := range map[string]string{"dmy": "2027-07-03", "mdy": "2027-03-07"} {
-		got, err := clients.Read([]byte("id;name;date\n1;A;03/07/27\n"), clients.Options{Dates: order})
+		got, err := clients.Read([]byte("id;name;date\n1;A;03/07/27\n"), table.Options{Dates: order})
 		if err != nil || got.Profiles[0].WeddingDate != want {
 			t.Errorf("%s: %+v, %v", order, got, err)
 		}
@@ -112,11 +112,11 @@ func TestWrongTablesAreRefusedWithLineAndRemedy(t *testing.T) {
 		"id,name\n" + strings.Repeat("1\n", table.MaxRows):              "there are more than 100000 rows",
 		strings.Repeat(" ", table.MaxBytes+1):                           "the file is 32 MiB",
 	} {
-		if _, err := clients.Read([]byte(text), clients.Options{}); err == nil || !strings.HasPrefix(err.Error(), want) {
+		if _, err := clients.Read([]byte(text), table.Options{}); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%.60q is refused with\n%v, not\n%s", text, err, want)
 		}
 	}
-	for _, o := range []clients.Options{{Dates: "ymd"}, {Encoding: "klingon"}, {Columns: map[string]string{"id": "number"}}, {Columns: map[string]string{"none": "name"}}} {
+	for _, o := range []table.Options{{Dates: "ymd"}, {Encoding: "klingon"}, {Columns: map[string]string{"id": "number"}}, {Columns: map[string]string{"none": "name"}}} {
 		if _, err := clients.Read([]byte("id,name\n1,A\n"), o); err == nil {
 			t.Errorf("%+v is taken", o)
 		}
@@ -156,21 +156,21 @@ func workbook(t *testing.T, from1904 bool, sheets ...string) []byte {
 func TestExcelUsesDisplayedValues(t *testing.T) {
 	t.Parallel()
 	want := event.Profile{ClientID: "0017", Name: "Zoë", Phone: "4915123456789", WeddingDate: "2027-04-03"}
-	got, err := clients.Read(workbook(t, false, "Couples"), clients.Options{})
+	got, err := clients.Read(workbook(t, false, "Couples"), table.Options{})
 	if err != nil || len(got.Profiles) != 1 || got.Profiles[0] != want || got.Lines[0] != 4 {
 		t.Errorf("%+v, %v", got, err)
 	}
-	if got, err := clients.Read(workbook(t, true, "Couples"), clients.Options{}); err != nil || got.Profiles[0] != want {
+	if got, err := clients.Read(workbook(t, true, "Couples"), table.Options{}); err != nil || got.Profiles[0] != want {
 		t.Errorf("dates since 1904: %+v, %v", got, err)
 	}
 	two := workbook(t, false, "2026", "2027")
-	if _, err := clients.Read(two, clients.Options{}); err == nil || !strings.Contains(err.Error(), "2026, 2027") {
+	if _, err := clients.Read(two, table.Options{}); err == nil || !strings.Contains(err.Error(), "2026, 2027") {
 		t.Errorf("two sheets: %v", err)
 	}
-	if got, err := clients.Read(two, clients.Options{Sheet: "2027"}); err != nil || got.Profiles[0] != want {
+	if got, err := clients.Read(two, table.Options{Sheet: "2027"}); err != nil || got.Profiles[0] != want {
 		t.Errorf("one of two: %+v, %v", got, err)
 	}
-	if _, err := clients.Read(two, clients.Options{Sheet: "2028"}); err == nil || !strings.HasPrefix(err.Error(), `there is no sheet "2028"`) {
+	if _, err := clients.Read(two, table.Options{Sheet: "2028"}); err == nil || !strings.HasPrefix(err.Error(), `there is no sheet "2028"`) {
 		t.Errorf("none: %v", err)
 	}
 }
@@ -182,7 +182,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte("Nom;Prénom;Date;Wedding date;Tel\na;b;x;1/2/27;'1 x2\nc;d;;13-Feb-27 4pm\ne;f;;2/13/27;;"), "", "name")
 	f.Add([]byte("Bride,Groom,Email\nZo\xeb,TBD,a@b.c ::: d@e.f"), "", "email")
 	f.Fuzz(func(t *testing.T, text []byte, dates, idFrom string) {
-		got, err := clients.Read(text, clients.Options{Dates: dates, IDFrom: idFrom})
+		got, err := clients.Read(text, table.Options{Dates: dates, IDFrom: idFrom})
 		if err != nil {
 			return
 		}

@@ -8,10 +8,11 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/wedsync/wedsync/edge/input/clients"
+	"github.com/wedsync/wedsync/edge/input/table"
 )
 
 // describe returns the error, or the values of each profile except its id, followed by the notes.
-func describe(text string, o clients.Options) string {
+func describe(text string, o table.Options) string {
 	table, err := clients.Read([]byte(text), o)
 	if err != nil {
 		return "error: " + err.Error()
@@ -24,7 +25,7 @@ func describe(text string, o clients.Options) string {
 }
 
 // expect compares each table's description. A wanted text that ends in "…" is a prefix.
-func expect(t *testing.T, o clients.Options, cases map[string]string) {
+func expect(t *testing.T, o table.Options, cases map[string]string) {
 	t.Helper()
 	for text, want := range cases {
 		got := describe(text, o)
@@ -36,7 +37,7 @@ func expect(t *testing.T, o clients.Options, cases map[string]string) {
 
 func TestNamesKeepAllParts(t *testing.T) {
 	t.Parallel()
-	expect(t, clients.Options{}, map[string]string{
+	expect(t, table.Options{}, map[string]string{
 		"ID;Name;Vorname\n1;Krüger;Ida\n2;Offen;":                                   "Ida Krüger / Offen",
 		"ID;Prénom;Nom\n1;Thomas;Thomas":                                            "Thomas Thomas",
 		"ID;Nome;Cognome\n1;Sara;De Luca":                                           "Sara De Luca",
@@ -53,12 +54,12 @@ func TestNamesKeepAllParts(t *testing.T) {
 		"ID,Name,Groom\n1,Ida and Jan,Jan Falk":            "Ida and Jan",
 		"ID,Name,Couple\n1,Ida,Ida & Jan\n2,Eva,":          "Ida & Jan / Eva",
 	})
-	expect(t, clients.Options{Columns: map[string]string{"Name": "name"}}, map[string]string{"ID;Name;Vorname\n1;Studio K;Ida": "Studio K"})
+	expect(t, table.Options{Columns: map[string]string{"Name": "name"}}, map[string]string{"ID;Name;Vorname\n1;Studio K;Ida": "Studio K"})
 }
 
 func TestMostSpecificTitleWins(t *testing.T) {
 	t.Parallel()
-	expect(t, clients.Options{}, map[string]string{
+	expect(t, table.Options{}, map[string]string{
 		"ID,Name,Date,Wedding date\n1,A,2026-01-05,2028-09-02\n2,B,yesterday,": `A 2028-09-02 / B / the column "Date" is ignored, because weddingDate is read from "Wedding date"`,
 		"ID;Name;Ort;Hochzeitsort\n1;A;Kiel;Gut Au":                            "A Gut Au / the column…",
 		"ID,Name,Date\n1,A,2028-09-02":                                         "A 2028-09-02",
@@ -66,10 +67,10 @@ func TestMostSpecificTitleWins(t *testing.T) {
 		"ID,Name,Date,Date\n1,A,2026-01-05,2028-09-02":                         `error: line 2: Date: "2026-01-05" differs from "2028-09-02"…`,
 		"ID,Name,Home Phone,Mobile Phone\n1,A,11,22\n2,B,33,":                  "A 22 / B 33",
 	})
-	expect(t, clients.Options{Columns: map[string]string{"Big day": "weddingDate"}}, map[string]string{
+	expect(t, table.Options{Columns: map[string]string{"Big day": "weddingDate"}}, map[string]string{
 		"ID,Name,Wedding date,Big day\n1,A,2026-01-05,2028-09-02": "A 2028-09-02 / …",
 	})
-	if got, err := clients.Read([]byte("ID,Client ID,Name\n1,k7,A"), clients.Options{}); err != nil || got.Profiles[0].ClientID != "k7" || got.Columns[0].Field != "" {
+	if got, err := clients.Read([]byte("ID,Client ID,Name\n1,k7,A"), table.Options{}); err != nil || got.Profiles[0].ClientID != "k7" || got.Columns[0].Field != "" {
 		t.Errorf("two ids: %+v, %v", got, err)
 	}
 }
@@ -77,7 +78,7 @@ func TestMostSpecificTitleWins(t *testing.T) {
 func TestShiftedRowsAreRefused(t *testing.T) {
 	t.Parallel()
 	const header, refused = "ID,Name,Venue,Notes\n", "error: line 2: the row has more cells than the header…"
-	expect(t, clients.Options{}, map[string]string{
+	expect(t, table.Options{}, map[string]string{
 		header + "1,A,Barn, Bath,vegan":           refused,
 		header + "1,A,Barn, Bath,":                refused,
 		header + "1,A,Barn,Bath,\n2,B,Inn,":       refused,
@@ -104,13 +105,13 @@ func TestDatesAsTyped(t *testing.T) {
 			cases["ID;Name;Date\n1;A;"+text] = want
 		}
 	}
-	expect(t, clients.Options{}, cases)
+	expect(t, table.Options{}, cases)
 }
 
 func TestColumnSettlesDateOrder(t *testing.T) {
 	t.Parallel()
 	const first, ambiguous = "ID;Name;Date\n1;A;02/09/28\n", "error: line 2: Date: 02/09/28 is ambiguous…"
-	expect(t, clients.Options{}, map[string]string{
+	expect(t, table.Options{}, map[string]string{
 		first + "2;B;23/09/28":                    `A 2028-09-02 / B 2028-09-23 / ambiguous dates in the column "Date" are read with the day first, because no other order fits its dates up to line 3`,
 		first + "2;B;9/23/2028 16:00":             `A 2028-02-09 / B 2028-09-23 / ambiguous dates in the column "Date" are read with the month first…`,
 		first + "2;B;03/09/28":                    ambiguous,
@@ -118,7 +119,7 @@ func TestColumnSettlesDateOrder(t *testing.T) {
 		first + "2;B;23/09/2028\n3;C;9/23/28":     ambiguous,
 		"ID;Name;Date;Paid\n1;A;02/09/28;9/23/28": ambiguous,
 	})
-	expect(t, clients.Options{Dates: "dmy"}, map[string]string{first + "2;B;9/23/28": `error: line 3: Date: "9/23/28" is not a valid calendar date`})
+	expect(t, table.Options{Dates: "dmy"}, map[string]string{first + "2;B;9/23/28": `error: line 3: Date: "9/23/28" is not a valid calendar date`})
 }
 
 func TestExcelNumbersAreNotDates(t *testing.T) {
@@ -148,14 +149,14 @@ func TestExcelNumbersAreNotDates(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		expect(t, clients.Options{}, map[string]string{out.String(): c.want})
+		expect(t, table.Options{}, map[string]string{out.String(): c.want})
 	}
 }
 
 func TestContactDetailsAsExported(t *testing.T) {
 	t.Parallel()
 	const phone = "ID;Name;Phone;Notes\n1;A;"
-	expect(t, clients.Options{}, map[string]string{
+	expect(t, table.Options{}, map[string]string{
 		phone + "\u202d+44\u00a020 7946\u20110018\u202c": "A +44 20 7946-0018",
 		phone + "'+44 20;TBD":                            "A +44 20 TBD",
 		phone + "555-0199 ext. 7;vegan":                  "A 555-0199 vegan Phone extension: 7",
@@ -174,16 +175,16 @@ func TestDerivedIDs(t *testing.T) {
 		{"name", "Name,Phone\nZoë Roth,1", "id-acf04301b396fe8aa081"},
 		{"name", "Nom;Prénom\nLi;Bo\nROTH;Zoe\u0308", "id-acf04301b396fe8aa081"},
 	} {
-		got, err := clients.Read([]byte(c.text), clients.Options{IDFrom: c.from})
+		got, err := clients.Read([]byte(c.text), table.Options{IDFrom: c.from})
 		if err != nil || got.Profiles[len(got.Profiles)-1].ClientID != c.want {
 			t.Errorf("%q: %+v, %v", c.text, got, err)
 		}
 	}
-	expect(t, clients.Options{IDFrom: "email"}, map[string]string{
+	expect(t, table.Options{IDFrom: "email"}, map[string]string{
 		"Name,Email\nA,a@example.org\nB,b@example.org\nC,A@example.org": `error: line 4: Email: "A@example.org" also appears in line 2, so both rows would get the same id…`,
 		"Name,Email\nA,TBD":                "error: line 2: Email: is empty…",
 		"Name,Phone\nA,1":                  "error: line 1: no column found for email…",
 		"ID,Name,Email\n1,A,a@example.org": `error: line 1: the column "ID" already has ids…`,
 	})
-	expect(t, clients.Options{IDFrom: "venue"}, map[string]string{"Name,Venue\nA,Inn": `error: ids cannot be derived from "venue"…`})
+	expect(t, table.Options{IDFrom: "venue"}, map[string]string{"Name,Venue\nA,Inn": `error: ids cannot be derived from "venue"…`})
 }

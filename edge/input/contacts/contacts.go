@@ -35,18 +35,12 @@ type Row struct {
 
 // Table is the result of [Inspect].
 type Table struct {
-	Columns  []Column
+	Columns  []table.Column
 	Rows     []Row   // those without mistakes
 	Mistakes []error // in the other rows
 	Partial  []Row   // those of the other rows that name a supplier, without the cells that have a mistake
 	Layout   table.FileLayout
 	Notes    []string // how the file was interpreted, for a person to check
-}
-
-// Column is a column of a table.
-type Column struct {
-	Title string
-	Field string // "" if the column is ignored
 }
 
 // Inspect parses a file of suppliers, which may lack ids. A mistake in a row is not an error. With an error, the table has
@@ -74,7 +68,7 @@ func Inspect(raw []byte, o table.Options) (t *Table, err error) {
 	}
 	for _, c := range file.Columns {
 		if c.Title != "" && !cards {
-			t.Columns = append(t.Columns, Column{c.Title, c.Field})
+			t.Columns = append(t.Columns, c)
 		}
 	}
 	wrong := file.Each(func(r *table.Record) {

@@ -169,7 +169,7 @@ func TestUnsupportedFormatsAreNamedByEveryReader(t *testing.T) {
 	} {
 		file := []byte(c.file)
 		_, weddingsErr := weddings.Read(file, untidy)
-		_, clientsErr := clients.Read(file, clients.Options{})
+		_, clientsErr := clients.Read(file, table.Options{})
 		_, contactsErr := contacts.Inspect(file, table.Options{})
 		_, scheduleErr := schedule.Read(file, schedule.Options{})
 		for _, err := range []error{weddingsErr, clientsErr, contactsErr, scheduleErr} {

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/input/clients"
+	"github.com/wedsync/wedsync/edge/input/table"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -168,7 +169,7 @@ func TestCostlyTables(t *testing.T) {
 		{"attributes", workbook(t, "<row"+repeat(` a=""`, 50_000)+"/>", "", ""), "too complex"},
 		{"compression", declared.String(), "64 MiB uncompressed"},
 	} {
-		_, err := clients.Read([]byte(c.file), clients.Options{})
+		_, err := clients.Read([]byte(c.file), table.Options{})
 		wantError(t, c.name, err, c.says)
 	}
 }

@@ -43,7 +43,7 @@ func (f tableFlags) readTable(raw []byte, fromStdin bool, w cli.World, p cli.Pri
 	if asks && (fromStdin || p.JSON) {
 		return nil, cli.Usage(errors.New("cannot ask you to confirm the table with --json or standard input; pass --yes or --dry-run"))
 	}
-	t, err := clients.Read(raw, clients.Options{Dates: f.Dates, Encoding: f.Encoding, Sheet: f.Sheet, Columns: f.Column, IDFrom: f.IDFrom})
+	t, err := clients.Read(raw, table.Options{Dates: f.Dates, Encoding: f.Encoding, Sheet: f.Sheet, Columns: f.Column, IDFrom: f.IDFrom})
 	if err != nil {
 		return nil, cli.Usagef("%w\nuse --column, --id-from, --dates, --encoding or --sheet to describe the table; nothing was sent", err)
 	}
