@@ -29,6 +29,7 @@ import (
 	"github.com/wedsync/wedsync/edge/service/privacy"
 	"github.com/wedsync/wedsync/edge/service/reports"
 	"github.com/wedsync/wedsync/edge/service/weddings"
+	"github.com/wedsync/wedsync/edge/webhook"
 )
 
 // Config has what the services depend on. All fields are required, unless their comments say otherwise.
@@ -53,7 +54,7 @@ type Config struct {
 	Incidents  *incidents.Finder
 	Log        Log
 	Engine     Engine
-	Webhooks   deliveries.Webhooks
+	Webhooks   *webhook.Handler
 	Outbox     mirror.Outbox // zero if the node reads no outbox
 
 	Portal  PortalConfig
@@ -67,7 +68,7 @@ type Config struct {
 
 	// [nodes.Config] describes these fields.
 	Members     interface{ View() *cluster.View }
-	ClusterKeys nodes.ClusterKeys // nil on a standalone node
+	ClusterKeys *cluster.Rotation // nil on a standalone node
 	Drain       func(context.Context) error
 	Actors      func(ctx context.Context, nodes []string, q observer.ActorQuery) observer.ActorList
 	Troubles    func(context.Context) map[string]map[string]string

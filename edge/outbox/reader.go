@@ -16,8 +16,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
@@ -28,22 +29,14 @@ type Log interface {
 	History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
 }
 
-// Weddings is the reader's access to weddings other than through their writes. [*weddings.Client] implements it.
-type Weddings interface {
-	Lookup(id string) *wedding.Entry
-	Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, error)
-	DeletedAt(ctx context.Context, name event.WeddingName) (time.Time, error)
-	WithOutboxWait(ctx context.Context, waited time.Duration) context.Context
-}
-
 // Config configures [New].
 type Config struct {
 	Database *pgx.ConnConfig // from [ParseDSN]; only Run needs it
 	Log      Log
 	Ingest   *ingest.Ingest
 	Mirror   func(context.Context, mirror.Writes) (refusals []error, err error) // see [mirror.Service.Apply]
-	Receipts Receipts
-	Weddings Weddings
+	Receipts *buckets.Bucket
+	Weddings *weddings.Client
 	Now      func() time.Time                                  // decides which weddings are past
 	ClassOf  func(...*event.Event) priority.Class              // optional; without it, all rows keep their order
 	Erased   func(context.Context) (privacy.Tombstones, error) // optional

@@ -14,15 +14,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
-
-// Receipts remembers for a while which changes have taken effect. [*buckets.Bucket] implements it.
-type Receipts interface {
-	Get(ctx context.Context, key string) (stream.Value, error)
-	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
-}
 
 // A receipt has one of these bytes for each row of its change.
 const (

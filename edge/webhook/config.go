@@ -32,12 +32,7 @@ type Party struct {
 }
 
 // Registry adapts the integration registry to Directory.
-type Registry struct {
-	From interface {
-		Lookup(id string) (*registry.Entry, bool)
-		OtherChannel(channel string, in *event.Integration, vars map[string]string) string
-	}
-}
+type Registry struct{ From *registry.Registry }
 
 // Find returns the integration with the given ID.
 func (r Registry) Find(id string) (Party, bool) {

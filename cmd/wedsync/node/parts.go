@@ -195,11 +195,8 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 			Timeout: event.Duration(n.cfg.Delivery.Timeout), ParkLimit: event.Duration(n.cfg.Delivery.ParkLimit), WebhooksPerHour: n.cfg.Delivery.WebhooksPerHour,
 		},
 		Weddings: n.System.Weddings(), Contacts: n.System.Contacts(),
-		Troubles: n.troubles, Incidents: n.incidents,
+		Troubles: n.troubles, Incidents: n.incidents, ClusterKeys: n.rotation,
 		Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("api"), Now: n.cfg.Clock.Now,
-	}
-	if n.rotation != nil {
-		c.ClusterKeys = n.rotation
 	}
 	if n.cfg.Outbox.DSN != "" {
 		c.Outbox.Baselines, c.Outbox.Gaps, c.Outbox.Inspect = n.buckets.config.Patient(), n.Journal.Gaps, n.outbox.Inspect

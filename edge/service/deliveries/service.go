@@ -8,7 +8,6 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/monitoring/incidents"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
@@ -29,7 +28,7 @@ type Config struct {
 	Incidents       *incidents.Finder
 	Engine          Engine
 	Log             Log
-	Webhooks        Webhooks
+	Webhooks        *webhook.Handler
 	Analytics       func() Analytics // returns nil while there is no store
 	AnalyticsStarts func() bool      // the store will be available soon
 	Audit           *op.Audit
@@ -45,12 +44,6 @@ type Engine interface {
 	GiveUp(ctx context.Context, id, delivery string) error
 	Replay(ctx context.Context, seq uint64) (*event.Delivery, error)
 	ResendDelivery(ctx context.Context, d *event.Delivery) (resend.Resent, error)
-}
-
-// Webhooks is implemented by *webhook.Handler.
-type Webhooks interface {
-	Replay(ctx context.Context, l *event.DeadLetter) error
-	Preview(ctx context.Context, l *event.DeadLetter, conn contract.Connection) webhook.WebhookPreview
 }
 
 // Log is implemented by *journal.Journal.

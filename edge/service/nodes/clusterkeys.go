@@ -21,7 +21,7 @@ type clusterKeyInput struct {
 }
 
 func (svc *Service) clusterKeys(ctx context.Context, _ *op.None) (*op.Page[cluster.NodeKeys], error) {
-	return svc.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) {
+	return svc.onClusterKeys(func(keys *cluster.Rotation) ([]cluster.NodeKeys, error) {
 		nodes, err := keys.List(ctx)
 		if _, ok := errors.AsType[*cluster.UnevenError](err); ok { // nodes that did not respond are listed without keys
 			err = nil
@@ -36,21 +36,21 @@ func (svc *Service) addClusterKey(ctx context.Context, in *addClusterKeyInput) (
 	if err != nil {
 		return nil, op.WithFields(problem.New(problem.FieldInvalid, "%v", err), problem.Field{Field: "key", Reason: err.Error()})
 	}
-	return svc.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) { return keys.Add(ctx, k) })
+	return svc.onClusterKeys(func(keys *cluster.Rotation) ([]cluster.NodeKeys, error) { return keys.Add(ctx, k) })
 }
 
 func (svc *Service) useClusterKey(ctx context.Context, in *clusterKeyInput) (_ *op.Page[cluster.NodeKeys], err error) {
 	defer svc.cfg.Audit.Finish(ctx, "cluster_key.use", op.Truncate(in.ID, 100), "", &err)
-	return svc.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) { return keys.Use(ctx, in.ID) })
+	return svc.onClusterKeys(func(keys *cluster.Rotation) ([]cluster.NodeKeys, error) { return keys.Use(ctx, in.ID) })
 }
 
 func (svc *Service) removeClusterKey(ctx context.Context, in *clusterKeyInput) (_ *op.Page[cluster.NodeKeys], err error) {
 	defer svc.cfg.Audit.Finish(ctx, "cluster_key.remove", op.Truncate(in.ID, 100), "", &err)
-	return svc.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) { return keys.Remove(ctx, in.ID) })
+	return svc.onClusterKeys(func(keys *cluster.Rotation) ([]cluster.NodeKeys, error) { return keys.Remove(ctx, in.ID) })
 }
 
 // onClusterKeys runs a cluster key operation and converts its error to a problem.
-func (svc *Service) onClusterKeys(do func(ClusterKeys) ([]cluster.NodeKeys, error)) (*op.Page[cluster.NodeKeys], error) {
+func (svc *Service) onClusterKeys(do func(*cluster.Rotation) ([]cluster.NodeKeys, error)) (*op.Page[cluster.NodeKeys], error) {
 	if svc.cfg.ClusterKeys == nil {
 		return nil, problem.New(problem.NodeAlone, "node %s is not part of a cluster, so it has no cluster key", svc.cfg.Node)
 	}

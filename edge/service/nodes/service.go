@@ -25,7 +25,7 @@ type Config struct {
 	Registry    *registry.Registry
 	Log         Log
 	Members     interface{ View() *cluster.View }
-	ClusterKeys ClusterKeys // nil on a standalone node
+	ClusterKeys *cluster.Rotation // nil on a standalone node
 	Audit       *op.Audit
 
 	HasAnalytics func() bool
@@ -44,14 +44,6 @@ type Log interface {
 	CoreNodes(ctx context.Context) ([]nodehealth.CoreNode, error)
 	RemovePeer(ctx context.Context, name string) error
 	Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), told func(backup.Progress)) error
-}
-
-// ClusterKeys manages the shared cluster keys on all nodes. *cluster.Rotation implements it.
-type ClusterKeys interface {
-	List(ctx context.Context) ([]cluster.NodeKeys, error)
-	Add(ctx context.Context, k cluster.Key) ([]cluster.NodeKeys, error)
-	Use(ctx context.Context, id string) ([]cluster.NodeKeys, error)
-	Remove(ctx context.Context, id string) ([]cluster.NodeKeys, error)
 }
 
 // Service has the operations. Its fields are those that in-process callers use. It is safe for concurrent use.
