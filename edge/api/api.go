@@ -37,8 +37,8 @@ func (a *API) mount(mux *http.ServeMux) *huma.OpenAPI {
 	for _, spec := range a.routes {
 		register(h, spec)
 	}
-	mux.HandleFunc("POST /api/channels/{name}/publish", a.publish)
-	mux.HandleFunc("POST /api/events", a.publishEvents)
+	mux.HandleFunc("POST /api/channels/{name}/publish", a.publishing(a.publishOne))
+	mux.HandleFunc("POST /api/events", a.publishing(a.publishAll))
 	document(h.OpenAPI())
 	return h.OpenAPI()
 }

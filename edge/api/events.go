@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -55,29 +54,12 @@ type publishResults struct {
 	*deliveries.Settlement
 }
 
-// publishEvents handles POST /api/events. The body is one event for several channels, or a list of such events.
-func (a *API) publishEvents(w http.ResponseWriter, r *http.Request) {
-	a.asPublisher(w, r, func(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) {
-		status, answer, err := a.publishAll(who, w, r, wait)
-		if err != nil {
-			problem.Write(w, r, err)
-			return
-		}
-		w.Header()["Content-Type"] = []string{"application/json"}
-		w.WriteHeader(status)
-		_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
-	})
-}
-
+// publishAll handles POST /api/events. The body is one event for several channels, or a list of such events.
 func (a *API) publishAll(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) (status int, answer any, err error) {
-	body, err := problem.ReadBody(w, r, maxOnceBody)
-	if err != nil {
-		return 0, nil, err
-	}
-	body = bytes.TrimPrefix(body, []byte("\uFEFF"))
 	// These limits are for the whole body. Each payload is checked against its own limits later.
 	whole := ingest.Limits{Bytes: maxOnceBody, Depth: a.limits.Depth + 2, Keys: maxOnceBody, Elements: maxOnceBody}.WithDefaults()
-	if err := ingest.CheckObject(body, whole); err != nil {
+	body, err := readObject(w, r, whole)
+	if err != nil {
 		return 0, nil, err
 	}
 	var one struct {

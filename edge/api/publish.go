@@ -51,82 +51,82 @@ type Publication struct {
 	WeddingID     looseID         `json:"weddingId,omitempty" maxLength:"128" doc:"The wedding that the event belongs to. Default: the payload's weddingId or coupleId."`
 }
 
-// publish handles POST /api/channels/{name}/publish.
-func (a *API) publish(w http.ResponseWriter, r *http.Request) { a.asPublisher(w, r, a.publishAs) }
+// publisher carries out a publish request, and returns the status and the body of its response.
+type publisher func(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) (status int, answer any, err error)
 
-// asPublisher authenticates the caller, checks the publish scope, the wait parameter and any channel in the path, and
-// then calls h. It honors an idempotency key.
-func (a *API) asPublisher(w http.ResponseWriter, r *http.Request, h func(*access.Caller, http.ResponseWriter, *http.Request, time.Duration)) {
-	var wait time.Duration
-	who, err := a.authenticate(r)
-	if err == nil {
-		err = op.Allow(who, access.ChannelsPublish)
+// publishing authenticates the caller, checks the publish scope, the wait parameter and any channel in the path, and
+// then calls publish. It honors an idempotency key.
+func (a *API) publishing(publish publisher) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var wait time.Duration
+		who, err := a.authenticate(r)
+		if err == nil {
+			err = op.Allow(who, access.ChannelsPublish)
+		}
+		if err == nil {
+			wait, err = requestedWait(who, r)
+		}
+		if channel := r.PathValue("name"); err == nil && channel != "" {
+			err = visible.ReachChannel(who, channel)
+		}
+		if err != nil {
+			problem.Write(w, r, err)
+			return
+		}
+		access.StrangerOf(r).Known()
+		if key, given := idempotencyKey(r); given {
+			a.once(w, r, attempt{who: who, key: key}, func(w http.ResponseWriter, r *http.Request) { publish.serve(who, w, r, wait) })
+			return
+		}
+		publish.serve(who, w, r, wait)
 	}
-	if err == nil {
-		wait, err = requestedWait(who, r)
-	}
-	if channel := r.PathValue("name"); err == nil && channel != "" {
-		err = visible.ReachChannel(who, channel)
-	}
-	if err != nil {
-		problem.Write(w, r, err)
-		return
-	}
-	access.StrangerOf(r).Known()
-	if key, given := idempotencyKey(r); given {
-		a.once(w, r, attempt{who: who, key: key}, func(w http.ResponseWriter, r *http.Request) { h(who, w, r, wait) })
-		return
-	}
-	h(who, w, r, wait)
 }
 
-func (a *API) publishAs(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) {
-	receipt, err := a.publishOne(who, w, r)
-	if err != nil {
-		problem.Write(w, r, err)
-		return
-	}
-	receipt.Settlement = a.Deliveries.ProgressOf(r.Context(), who, []deliveries.Place{{Seq: receipt.Seq}}, wait)
-	answer, err := json.Marshal(receipt)
+func (publish publisher) serve(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) {
+	status, answer, err := publish(who, w, r, wait)
 	if err != nil {
 		problem.Write(w, r, err)
 		return
 	}
 	w.Header()["Content-Type"] = []string{"application/json"}
-	if receipt.Duplicate {
-		w.WriteHeader(http.StatusOK)
-	} else {
-		w.WriteHeader(http.StatusAccepted)
-	}
-	_, _ = w.Write(append(answer, '\n'))
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 }
 
-func (a *API) publishOne(who *access.Caller, w http.ResponseWriter, r *http.Request) (followed, error) {
-	body, err := problem.ReadBody(w, r, int64(a.limits.Bytes))
+// readObject reads a request's body, which must be a JSON object within the limits.
+func readObject(w http.ResponseWriter, r *http.Request, limits ingest.Limits) ([]byte, error) {
+	body, err := problem.ReadBody(w, r, int64(limits.Bytes))
 	if err != nil {
-		return followed{}, err
+		return nil, err
 	}
 	body = bytes.TrimPrefix(body, []byte("\uFEFF"))
-	if err := ingest.CheckObject(body, a.limits); err != nil {
-		return followed{}, err
+	return body, ingest.CheckObject(body, limits)
+}
+
+// publishOne handles POST /api/channels/{name}/publish.
+func (a *API) publishOne(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) (status int, answer any, err error) {
+	body, err := readObject(w, r, a.limits)
+	if err != nil {
+		return 0, nil, err
 	}
 	p := &Publication{}
 	if err := decodeStrictly(body, p, ""); err != nil {
-		return followed{}, err
+		return 0, nil, err
 	}
 	if len(p.Payload) == 0 {
-		return followed{}, problem.New(problem.FieldInvalid, "payload is missing")
+		return 0, nil, problem.New(problem.FieldInvalid, "payload is missing")
 	}
 	draft, err := p.draft(who, r)
 	if err != nil {
-		return followed{}, err
+		return 0, nil, err
 	}
 	draft.Channel = r.PathValue("name")
 	receipt, err := a.cfg.Publisher.Publish(r.Context(), draft)
 	if err != nil {
-		return followed{}, err
+		return 0, nil, err
 	}
-	return followed{Receipt: receipt, Warnings: warningsOf(receipt.Warning)}, nil
+	places := []deliveries.Place{{Seq: receipt.Seq, Duplicate: receipt.Duplicate}}
+	return statusOf(places), followed{receipt, warningsOf(receipt.Warning), a.Deliveries.ProgressOf(r.Context(), who, places, wait)}, nil
 }
 
 // warningsOf returns the list for a warning that may be empty.
