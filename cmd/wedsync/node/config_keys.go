@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/input"
@@ -40,22 +40,12 @@ func (c *Config) byKey() map[string]reflect.Value {
 // configKeys returns the zero value of each configuration key.
 func configKeys() map[string]reflect.Value { return new(Config).byKey() }
 
+// wordBreak matches where a key's variable has an underscore: at a dot, and before a capital.
+var wordBreak = regexp.MustCompile(`\.|([A-Z])`)
+
 // envName returns the environment variable of a key: http.allowPublic is WEDSYNC_HTTP_ALLOW_PUBLIC.
 func envName(key string) string {
-	var b strings.Builder
-	b.WriteString("WEDSYNC_")
-	for _, r := range key {
-		switch {
-		case r == '.':
-			b.WriteByte('_')
-		case unicode.IsUpper(r):
-			b.WriteByte('_')
-			b.WriteRune(r)
-		default:
-			b.WriteRune(unicode.ToUpper(r))
-		}
-	}
-	return b.String()
+	return "WEDSYNC_" + strings.ToUpper(wordBreak.ReplaceAllString(key, "_$1"))
 }
 
 // convert parses a string, or a list of strings, as a value of type t. Its errors describe the allowed values.

@@ -10,13 +10,6 @@ import (
 	"github.com/wedsync/wedsync/edge"
 )
 
-// newSupervisor returns the supervisor that all components of the node share.
-func (n *Node) newSupervisor() *job.Supervisor {
-	c := n.cfg.jobs
-	c.Logger, c.Metrics = n.part("jobs"), n.Metrics
-	return job.NewSupervisor(c)
-}
-
 // addJob adds a job that runs until the node stops.
 func (n *Node) addJob(name string, run job.Func) {
 	n.addTask(func(ctx context.Context) error { return n.jobs.Run(ctx, name, run) })

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge"
@@ -42,7 +43,9 @@ func (n *Node) openSelf(context.Context) error {
 	}
 	n.log = n.log.With().Str("node", n.cfg.Node.Name).Logger()
 	n.Metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), ReadVersion().metric())
-	n.jobs = n.newSupervisor()
+	jobs := n.cfg.jobs
+	jobs.Logger, jobs.Metrics = n.part("jobs"), n.Metrics
+	n.jobs = job.NewSupervisor(jobs)
 	return nil
 }
 
