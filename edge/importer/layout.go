@@ -75,7 +75,7 @@ func (im *importer) previewRemembered(ctx context.Context, remembered registry.L
 
 // titlesOf returns a table's titles up to the last one. An untitled column has "".
 func titlesOf(t *weddings.Table) []string {
-	titles := lists.Map(t.Columns, func(c weddings.Column) string { return c.Title })
+	titles := lists.Map(t.Columns, func(c table.Column) string { return c.Title })
 	for len(titles) > 0 && titles[len(titles)-1] == "" {
 		titles = titles[:len(titles)-1]
 	}

@@ -77,7 +77,11 @@ func TestReadsUntidyLayouts(t *testing.T) {
 func TestUnknownTitlesAreReturnedWithTheError(t *testing.T) {
 	t.Parallel()
 	table, err := weddings.Inspect([]byte("Alpha,Beta\nIda,soon\n"), untidy)
-	if err == nil || fmt.Sprint(table.Columns) != "[{Alpha } {Beta }]" {
+	var got []string
+	for _, c := range table.Columns {
+		got = append(got, c.Title+"="+c.Field)
+	}
+	if err == nil || fmt.Sprint(got) != "[Alpha= Beta=]" {
 		t.Errorf("got %v and %v", table.Columns, err)
 	}
 }

@@ -16,8 +16,8 @@ func inspectOneOf(several *table.SheetsError, raw []byte, o Options, guesses str
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 			o.Sheet = name
 			t, _ := inspect(raw, o, answerEach)
-			dated := slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field == "date" || c.Field == "start" })
-			return !dated || !slices.ContainsFunc(t.Columns, func(c Column) bool { return isName(c.Field) || c.Field == "id" })
+			dated := slices.ContainsFunc(t.Columns, func(c table.Column) bool { return c.Field == "date" || c.Field == "start" })
+			return !dated || !slices.ContainsFunc(t.Columns, func(c table.Column) bool { return isName(c.Field) || c.Field == "id" })
 		})
 	}
 	q := Question{ID: "sheet", Text: "Which sheet do you want to import? You can import the others afterwards."}

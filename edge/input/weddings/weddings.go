@@ -43,7 +43,7 @@ type Options struct {
 // Table is the result of [Inspect].
 type Table struct {
 	Layout  table.FileLayout
-	Columns []Column
+	Columns []table.Column
 	Rows    []Row
 	Notes   []string // how the file was interpreted, for a person to check
 	Doubts  []string // like Notes, for the values that were left out or interpreted
@@ -64,12 +64,6 @@ type Skipped struct {
 	Line   int
 	Couple string
 	Reason string
-}
-
-// Column is a column of a table.
-type Column struct {
-	Title string
-	Field string // "" if the column is ignored
 }
 
 // Row is one wedding.
@@ -140,10 +134,8 @@ func inspect(raw []byte, o Options, guesses string) (t *Table, err error) {
 		return t, err
 	}
 	l.table = file
-	for _, c := range file.OwnColumns() {
-		t.Columns = append(t.Columns, Column{c.Title, c.Field})
-	}
-	if !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field != "" }) {
+	t.Columns = file.OwnColumns()
+	if !slices.ContainsFunc(t.Columns, func(c table.Column) bool { return c.Field != "" }) {
 		return t, errors.New("none of the titles is known; say which columns have the couple and the date, or arrange the file with a row for each wedding")
 	}
 	r := newReader(l, calendar)
