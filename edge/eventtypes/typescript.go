@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // participantChanged is the exact type of [event.ParticipantChanged]. It has its own name, because narrowing the entry in Events
@@ -101,11 +102,7 @@ func (ts *typeScript) of(schema any, indent string) string {
 }
 
 func (ts *typeScript) join(parts []any, with string, of func(any) string) string {
-	texts := make([]string, len(parts))
-	for i, part := range parts {
-		texts[i] = of(part)
-	}
-	return "(" + strings.Join(texts, with) + ")"
+	return "(" + strings.Join(lists.Map(parts, of), with) + ")"
 }
 
 func literal(v any) string {

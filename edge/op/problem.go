@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -118,11 +119,7 @@ func InvalidProblem(invalid *registry.InvalidError) *problem.Problem {
 
 // FieldsOf converts the invalid settings of an integration for a problem.
 func FieldsOf(e *contract.SettingsError) []problem.Field {
-	fields := make([]problem.Field, len(e.Problems))
-	for i, f := range e.Problems {
-		fields[i] = problem.Field{Field: f.Field, Reason: f.Reason}
-	}
-	return fields
+	return lists.Map(e.Problems, func(f contract.Problem) problem.Field { return problem.Field{Field: f.Field, Reason: f.Reason} })
 }
 
 // RequireAnalytics returns the analytics store s, or a problem if it is nil.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 const (
@@ -85,10 +87,7 @@ func (s *session) passingRows(ctx context.Context) ([]row, error) {
 
 // lastRows returns the last row of each outline. It stops before one that is gone or does not fit in a batch.
 func (t *table) lastRows(ctx context.Context, outlines []outline) (rows []row, _ error) {
-	var seqs []int64
-	for _, o := range outlines {
-		seqs = append(seqs, o.seq)
-	}
+	seqs := lists.Map(outlines, func(o outline) int64 { return o.seq })
 	found, err := t.oldest(ctx, len(seqs), `seq = ANY($4::bigint[])`, seqs)
 	for _, o := range outlines {
 		at := slices.IndexFunc(found, func(r row) bool { return r.key() == o.key })

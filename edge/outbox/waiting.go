@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -54,10 +55,7 @@ func (w wait) encode() string {
 	if len(w.removals) == 0 && !w.blocked {
 		return ""
 	}
-	stored := []storedRemoval{}
-	for _, r := range w.removals {
-		stored = append(stored, storedRemoval{r, w.blocked})
-	}
+	stored := lists.Map(w.removals, func(r mirror.OutboxRemoval) storedRemoval { return storedRemoval{r, w.blocked} })
 	text, _ := json.Marshal(stored) // they have only strings and booleans
 	return string(text)
 }

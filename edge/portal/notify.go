@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/integrations"
@@ -27,11 +28,8 @@ func (v *visit) choices() []topic {
 	return all
 }
 
-func (v *visit) allKinds() (all []string) {
-	for _, h := range v.choices() {
-		all = append(all, h.kind)
-	}
-	return all
+func (v *visit) allKinds() []string {
+	return lists.Map(v.choices(), func(t topic) string { return t.kind })
 }
 
 // defaultPreferences returns the initial values of the form.

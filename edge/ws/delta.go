@@ -7,6 +7,7 @@ import (
 
 	"github.com/centrifugal/protocol"
 
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/ws/internal/fossil"
 )
 
@@ -67,9 +68,5 @@ func (w wire) part(p *protocol.Publication, data []byte, delta bool) *protocol.P
 
 // parts encodes the publications of a reply for a delta subscriber.
 func (w wire) parts(all []*protocol.Publication) []*protocol.Publication {
-	out := make([]*protocol.Publication, len(all))
-	for i, p := range all {
-		out[i] = w.part(p, p.Data, false)
-	}
-	return out
+	return lists.Map(all, func(p *protocol.Publication) *protocol.Publication { return w.part(p, p.Data, false) })
 }

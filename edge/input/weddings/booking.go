@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/input/table"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // These functions interpret what a text says about the booking of a wedding or a supplier. Only stateOf and isRefusal are
@@ -162,11 +163,8 @@ func doubtsSupplier(w words) bool {
 // clauseEnd separates the statements of a remark. A comma or a full stop counts only before a space, so numbers stay whole.
 var clauseEnd = regexp.MustCompile(`[;!\n]|[,.] | [-–] `)
 
-func clausesOf(text string) (all []words) {
-	for _, clause := range clauseEnd.Split(withoutEmails(text), maxWords) {
-		all = append(all, wordsOf(clause))
-	}
-	return all
+func clausesOf(text string) []words {
+	return lists.Map(clauseEnd.Split(withoutEmails(text), maxWords), wordsOf)
 }
 
 func isKnownStatus(text string) bool { return leaning(text) != "" }

@@ -65,13 +65,6 @@ func (d doubtful) mildness() int {
 	return 0
 }
 
-func (all *doubts) texts() (texts []string) {
-	for _, d := range *all {
-		texts = append(texts, d.text)
-	}
-	return texts
-}
-
 // settleWeddings asks which of the doubtful weddings are booked, and applies the answers.
 func (r *reader) settleWeddings() {
 	doubted := slices.DeleteFunc(slices.Clone(r.weddings), func(w *wedding) bool { return w.skipped != "" })

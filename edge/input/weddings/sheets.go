@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/edge/input/table"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // sheetsTried limits the sheets that are read to find the one with weddings, because each try opens the workbook.
@@ -21,9 +22,7 @@ func inspectOneOf(several *table.SheetsError, raw []byte, o Options, guesses str
 		})
 	}
 	q := Question{ID: "sheet", Text: "Which sheet do you want to import? You can import the others afterwards."}
-	for _, name := range names {
-		q.Choices = append(q.Choices, Choice{name, name})
-	}
+	q.Choices = lists.Map(names, func(name string) Choice { return Choice{name, name} })
 	answer := o.Answers[q.ID]
 	switch {
 	case len(names) == 0:

@@ -193,7 +193,7 @@ func (r *record) strayStatus() doubtful {
 // readBooking returns the wedding's status in this row, and notes the row's doubts about the wedding and its suppliers.
 func (r *record) readBooking(w *wedding, found *people, first bool) string {
 	status, doubt := r.readStatus(w)
-	differs := len(w.doubts) > 0 && doubt.id != "" && !slices.Contains(w.doubts.texts(), doubt.text)
+	differs := len(w.doubts) > 0 && doubt.id != "" && !slices.ContainsFunc(w.doubts, func(d doubtful) bool { return d.text == doubt.text })
 	if differs && len(found.suppliers) > 0 { // a different status in a later row probably belongs to that row's suppliers
 		found.question(doubt)
 		doubt = doubtful{}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // Describe returns a vendor's description, or the zero value if there is no such vendor.
@@ -24,12 +25,7 @@ func NeedsBridge(d contract.Description) bool {
 }
 
 // All returns the description of every vendor, in the order of [adapter.Vendors].
-func All() (all []contract.Description) {
-	for _, id := range contract.Vendors() {
-		all = append(all, Describe(id))
-	}
-	return all
-}
+func All() []contract.Description { return lists.Map(contract.Vendors(), Describe) }
 
 // External returns the vendors that are external systems, sorted by name.
 func External() []contract.Description {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"strings"
+
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // reasonsByWrite says why writes have not taken effect in full, by index in Writes.List.
@@ -75,9 +77,6 @@ func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
 }
 
 func (w Writes) withSteps(steps []step) Writes {
-	w.List = nil
-	for _, s := range steps {
-		w.List = append(w.List, s.Write)
-	}
+	w.List = lists.Map(steps, func(s step) Write { return s.Write })
 	return w
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/importer"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
 )
 
@@ -135,11 +136,8 @@ func lineAskedAbout(q importer.ImportQuestion) (line string, ok bool) {
 	return line, ok && err == nil
 }
 
-func answerChoices(q importer.ImportQuestion) (all []site.Pair) {
-	for _, c := range q.Choices {
-		all = append(all, site.Pair{Label: c.Label, Value: c.Value})
-	}
-	return all
+func answerChoices(q importer.ImportQuestion) []site.Pair {
+	return lists.Map(q.Choices, func(c importer.ImportChoice) site.Pair { return site.Pair{Label: c.Label, Value: c.Value} })
 }
 
 // countUnsent returns the messages of the second step, and the weddings whose changes wait for it.

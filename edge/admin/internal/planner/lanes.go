@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // In minutes.
@@ -140,7 +141,7 @@ func (c *lanes) share(minutes int) string {
 
 func clockWords(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60%24, minutes%60) }
 
-func (b *laneBar) words() string {
+func (b laneBar) words() string {
 	if b.open {
 		return clockWords(b.from) + " " + b.title
 	}
@@ -149,9 +150,6 @@ func (b *laneBar) words() string {
 
 // words describes a lane for those who cannot see it.
 func (l *lane) words() string {
-	var all []string
-	for _, b := range l.bars {
-		all = append(all, b.words())
-	}
+	all := lists.Map(l.bars, laneBar.words)
 	return l.name + ": " + cmp.Or(strings.Join(all, ", "), "no items")
 }

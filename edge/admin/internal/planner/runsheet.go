@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // hours returns when an item takes place.
@@ -37,10 +38,7 @@ func (x *weddingView) whoOf(item *runsheet.Item) string {
 	if everybody {
 		return "Everybody"
 	}
-	var names []string
-	for _, r := range suppliers {
-		names = append(names, sheetName(&r))
-	}
+	names := lists.Map(suppliers, func(r messaging.Row) string { return sheetName(&r) })
 	slices.Sort(names) // the rows' order depends on their answers
 	return strings.Join(append(names, unfilled...), ", ")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/input/table"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -76,9 +77,6 @@ func supplierFields() []site.Pair {
 	}
 }
 
-func contactLines(all []importer.ImportedContact) (lines []int) {
-	for _, c := range all {
-		lines = append(lines, c.Line)
-	}
-	return lines
+func contactLines(all []importer.ImportedContact) []int {
+	return lists.Map(all, func(c importer.ImportedContact) int { return c.Line })
 }

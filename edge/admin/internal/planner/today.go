@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/internal/agenda"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/runsheets"
 )
@@ -115,13 +116,8 @@ func (x *weddingView) progress(now time.Time) (current, next []*runsheet.Schedul
 		spans[i] = agenda.Span{Start: momentOf(item.Start).Time, End: momentOf(item.End).Time}
 	}
 	on, coming := agenda.At(spans, now)
-	for _, i := range on {
-		current = append(current, &items[i])
-	}
-	for _, i := range coming {
-		next = append(next, &items[i])
-	}
-	return current, next
+	itemAt := func(i int) *runsheet.ScheduledItem { return &items[i] }
+	return lists.Map(on, itemAt), lists.Map(coming, itemAt)
 }
 
 // todaysShown is the most weddings whose progress the list begins with. A planner who has more at once is not at any of them.
