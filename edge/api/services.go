@@ -40,7 +40,6 @@ type Services struct {
 	Suppliers    *suppliers.Service
 	Deliveries   *deliveries.Service
 	Reports      *reports.Service
-	Privacy      *privacy.Service
 	Nodes        *nodes.Service
 
 	Imports *importer.Service
@@ -128,7 +127,7 @@ func (s *Services) addOperations(set *op.Set, c Config) {
 		Analytics: func() reports.Analytics { return c.Analytics() }, AnalyticsStarts: c.AnalyticsStarts, Burning: c.Burning,
 		PersonName: s.Keys.PersonName, Now: c.Now, Logger: c.Logger,
 	})
-	s.Privacy = privacy.New(set, privacy.Config{
+	privacy.New(set, privacy.Config{
 		Weddings: c.Weddings, Registry: c.Registry, Contacts: c.Contacts, Keyring: c.Keys, Sessions: c.Portal.Guests, Calendars: c.Portal.Calendars,
 		Engine: c.Engine, Analytics: func() privacy.Analytics { return c.Analytics() }, Responses: responses{c.Answers},
 		Settings: s.Settings, Integrations: s.Integrations, Mappings: s.Mappings, Keys: s.Keys, Audit: s.Audit, Now: c.Now,

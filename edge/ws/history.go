@@ -20,7 +20,7 @@ func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*pr
 	}
 	kind, id := c.server.hub.stateOf(req.Channel)
 	switch refused := c.checkReadable(pattern); {
-	case refused != nil && !c.subscribed(req.Channel): // a subscription may have its own token
+	case refused != nil && c.subscriptionTo(req.Channel) == nil: // a subscription may have its own token
 		return nil, refused
 	case !pattern.IsChannel():
 		return nil, replyError(ErrNotAvailable, "a pattern has no history; request the history of a channel")

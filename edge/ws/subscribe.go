@@ -123,9 +123,7 @@ func (l *lease) stop() {
 
 // subRefresh accepts a new token for a subscription.
 func (c *client) subRefresh(ctx context.Context, req *protocol.SubRefreshRequest) (*protocol.SubRefreshResult, *protocol.Error) {
-	c.mu.Lock()
-	s := c.subs[req.Channel]
-	c.mu.Unlock()
+	s := c.subscriptionTo(req.Channel)
 	noToken := s == nil || s.lease == nil || s.lease.asked
 	if noToken || req.Type != 0 {
 		return nil, replyError(ErrBadRequest, "there is no subscription with a token to refresh")
@@ -151,10 +149,11 @@ func (c *client) subscriptions() []*subscription {
 	return slices.Collect(maps.Values(c.subs))
 }
 
-func (c *client) subscribed(name string) bool {
+// subscriptionTo returns nil if the client is not subscribed.
+func (c *client) subscriptionTo(name string) *subscription {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.subs[name] != nil
+	return c.subs[name]
 }
 
 // checkReadable returns an error unless the client's token covers p.
@@ -192,9 +191,7 @@ func (c *client) delist(s *subscription) bool {
 
 // unsubscribe succeeds whether or not there is such a subscription.
 func (c *client) unsubscribe(req *protocol.UnsubscribeRequest) *protocol.UnsubscribeResult {
-	c.mu.Lock()
-	s := c.subs[req.Channel]
-	c.mu.Unlock()
+	s := c.subscriptionTo(req.Channel)
 	if s != nil && c.delist(s) {
 		c.server.hub.leave(s)
 	}

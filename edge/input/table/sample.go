@@ -120,11 +120,8 @@ func (t *Table) joined(upper, lower Row) Row {
 		if afterMerged[i] {
 			group = ""
 		}
-		title := ""
-		if i < len(lower.Cells) {
-			title = lower.Cells[i].Words()
-		}
-		if i < len(upper.Cells) && upper.Cells[i].Words() != "" {
+		title := lower.cell(i).Words()
+		if upper.cell(i).Words() != "" {
 			group = upper.Cells[i].Words()
 			previous = ""
 		} else if title == "" {

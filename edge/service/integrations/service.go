@@ -80,7 +80,6 @@ type Service struct {
 	RetireSecrets op.Func[Ref, Integration]
 	Health        op.Func[Ref, event.Health]
 	Healths       op.Func[HealthFilter, op.Page[event.Health]]
-	Preview       op.Func[PreviewInput, routing.Preview]
 	Resend        op.Func[ResendInput, ResendProgress]
 
 	cfg Config
@@ -136,7 +135,7 @@ func New(set *op.Set, cfg Config) *Service {
 	svc.Healths = op.Add(r, "integrations-health", "GET /api/integrations/health", svc.healths, op.Needs(access.IntegrationsRead),
 		"List the health of all integrations")
 
-	svc.Preview = op.Add(r, "preview-integration", "POST /api/integrations/{id}/preview", svc.previewIntegration, op.Needs(access.IntegrationsRead, access.ChannelsRead),
+	op.Add(r, "preview-integration", "POST /api/integrations/{id}/preview", svc.previewIntegration, op.Needs(access.IntegrationsRead, access.ChannelsRead),
 		"Preview the request that an event would produce", op.ReadOnly,
 		op.Details("If the event would not be sent, the response gives the reason. Secrets and values derived from them are masked. Nothing is sent or stored. The real request also has HTTP headers such as User-Agent and Content-Length."))
 

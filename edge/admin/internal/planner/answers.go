@@ -37,7 +37,7 @@ func (h *Handler) routeAnswers(s *site.Router) {
 	s.Act(row+"/no", answerByReply(true))
 	s.Act(row+"/withdraw", h.withdrawDecline)
 	s.Part(row+"/record", h.recordForm)
-	s.Act(row+"/record", h.linkRecord)
+	s.Act(row+"/record", site.ForPlanners(h.linkRecord))
 	s.Part(row+"/address", site.About(pathWedding, h.addressForm))
 	s.Act(row+"/address", h.correctAddress)
 	s.Act(site.WeddingPath+"{id}/late", site.About(pathWedding, h.runLate))

@@ -25,9 +25,6 @@ func (*Handler) recordForm(v *site.Visit) (templ.Component, error) {
 }
 
 func (*Handler) linkRecord(v *site.Visit) (templ.Component, error) {
-	if err := v.RequirePlanner(); err != nil {
-		return nil, err
-	}
 	id, done := strings.TrimSpace(v.PostFormValue("record")), "Linked. The current details are on their way."
 	if id == "" {
 		done = "The link has been removed."
