@@ -267,6 +267,24 @@ func TestLoadProfilesAndComparisons(t *testing.T) {
 	}
 }
 
+// The profile in docs/measure/load.md is only read here, because a run takes a minute.
+func TestLoadDocumentProfile(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../docs/measure/load.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, text, _ := strings.Cut(string(page), "```yaml\n")
+	text, _, _ = strings.Cut(text, "```")
+	path := filepath.Join(t.TempDir(), "mine.yaml")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := load.ReadProfile(path); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestLoadPeople(t *testing.T) {
 	t.Parallel()
 	if got := wedsync(t, "load", "people", "--weddings=5"); got.code != exitOK || !strings.Contains(got.out, "missed without the planner being told") {
