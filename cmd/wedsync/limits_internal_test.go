@@ -7,7 +7,7 @@ import "strings"
 var internalLimits = strings.Fields(`
 	access.maxWrites address.maxDigits address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords
 	analytics.maxBatchWait analytics.maxFilterBytes analytics.maxRetry analytics.maxWindows
-	runsheets.MaxDraftBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
+	runsheets.MaxDraftBytes batch.maxPending client.maxBytes client.maxEvents client.maxPause
 	client.maxProblem client.maxWait cluster.maxKeys
 	contacts.maxReplaced contacts.maxTries convert.maxPeople convert.MaxWebhookText delivery.maxDrain
 	delivery.maxInterval delivery.maxPostponeDelay delivery.maxRefusalDelay
@@ -20,7 +20,7 @@ var internalLimits = strings.Fields(`
 	operate.maxRatio node.maxSpanValue rendering.maxMessageLines rendering.maxMessageSchedule rendering.maxMessageValue
 	rendering.maxCustomDepth rendering.maxCustomTitle rendering.maxDigestParts rendering.maxLabel
 	rendering.maxSheetLine sysevents.maxFailures observer.maxPanicText outbox.maxLag outbox.maxOutlineBytes outbox.maxPause
-	peers.maxQueued quota.maxBatch peers.MaxBody logops.MaxPause tree.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues registry.maxRetired
+	peers.maxQueued quota.maxBatch peers.MaxBody logops.MaxPause tree.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
 	compose.maxEvents rendering.maxJoinedNotes shard.maxReleaseDelay stream.maxTryPause
 	table.maxAttributes table.maxCellBytes table.maxCells table.maxDefinitions table.maxDetails
 	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed

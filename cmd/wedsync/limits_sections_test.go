@@ -17,6 +17,15 @@ count the rejections. This alert catches most of them:
 sum by (code) (rate(wedsync_http_problems_total{code=~".*_(large|limited|full|connections|clients|messages)"}[5m])) > 0
 ´´´`
 
+// limitTexts describes the listed limits whose comments do not have the form that limitMarker shows.
+var limitTexts = map[string]string{
+	"bound.maxMessageBytes": "size of wedsync's own error message; if exceeded: its middle is cut out",
+	"channels.foundAmong":   "events that a search for channels examines; if exceeded: only the newest are examined",
+	"grant.keptEntries":     "former values of refresh_token that an integration recognizes; if exceeded: the oldest are forgotten",
+	"live.DefaultMaxBytes":  "bytes of memory for a node's statistics of the last hour; if exceeded: the oldest minutes are dropped",
+	"registry.maxRetired":   "retired values of a secret that cannot be set again, besides its first; if exceeded: the oldest is forgotten",
+}
+
 // limitSections arranges docs/reference/limits.md. The text of each row is the limit's comment; see limitMarker.
 var limitSections = []struct{ title, limits, advice string }{
 	{
@@ -51,7 +60,9 @@ An event that exceeds a limit is rejected, however it arrives. Store large files
 			webhook.Config.PerHour webhook.maxKeptBytes webhook.keptBytesPerDay webhook.samplesPerDay event.maxUnknownNames
 			webhook.Config.RefusalsPerMinute portal.badLinksPerMinute webhook.handleTimeout protocol.MaxSignatures protocol.maxChallenge`,
 		advice: `
-[Vendors](vendors.md) that send receipts have a higher hourly limit. It is the only one of these limits that applies to the whole cluster.
+[Vendors](vendors.md) that send receipts have a higher hourly limit. It is the only one of these limits that applies to the whole cluster, and a burst
+across several nodes can exceed it slightly.
+
 ´refusals_limited´ means that a sender has a wrong or missing secret. Correctly signed webhooks from its address are still accepted.`,
 	},
 	{
@@ -74,11 +85,11 @@ raise ´ws.clientBuffer´; each client can use that much memory. A client with t
 	{
 		title: "Integrations and mappings",
 		limits: `
-			registry.MaxNameBytes registry.MaxSettingsBytes registry.MaxSecretBytes registry.maxWrongValues registry.MaxOwnerVars
-			event.MaxCategoryBytes event.MaxMappingNameBytes event.MaxTargets event.MaxMappingTypes event.MaxRecipients event.MaxRecipientBytes
-			contacts.maxAddresses event.MaxDigest event.MaxMappingFields event.MaxMappingFieldBytes event.MaxExpressionBytes expression.maxNodes
-			expression.maxRegexp expression.workBudget expression.memoryBudget expression.maxText webhook.maxSubject webhook.maxMessageText
-			custom.maxLink rendering.maxCustomLines rendering.maxCustomText`,
+			registry.MaxNameBytes registry.MaxSettingsBytes registry.MaxSecretBytes registry.maxWrongValues registry.maxRetired
+			grant.keptEntries registry.MaxOwnerVars event.MaxCategoryBytes event.MaxMappingNameBytes event.MaxTargets event.MaxMappingTypes
+			event.MaxRecipients event.MaxRecipientBytes contacts.maxAddresses event.MaxDigest event.MaxMappingFields event.MaxMappingFieldBytes
+			event.MaxExpressionBytes expression.maxNodes expression.maxRegexp expression.workBudget expression.memoryBudget expression.maxText
+			webhook.maxSubject webhook.maxMessageText custom.maxLink rendering.maxCustomLines rendering.maxCustomText`,
 	},
 	{
 		title: "Owners",
@@ -133,7 +144,8 @@ A node uses at most a quarter of its limit on open files for calls, and another 
 		title: "Truncated data",
 		limits: `
 			delivery.maxResponseBytes exchange.MaxDetail adapter.maxTranscript event.MaxRetryAfter oauth.maxTokenLife channels.maxHistoryBytes
-			eventtypes.maxReasons analytics.maxPoints routing.maxDifferences routing.maxPatchBytes`,
+			bound.maxMessageBytes eventtypes.maxReasons channels.foundAmong analytics.maxPoints live.DefaultMaxBytes routing.maxDifferences
+			routing.maxPatchBytes`,
 	},
 	{
 		title: "Analytics",
@@ -148,6 +160,7 @@ A node uses at most a quarter of its limit on open files for calls, and another 
 ### When a part of the log is full
 
 Each part has its own [size](settings.md#log). At 80%, ´/readyz´, ´wedsync members´ and an [alert](../operate/run.md#alerts) name the part.
+They leave out the events while the log can make room for new ones, and the records if ClickHouse is off.
 
 | part | when it is full |
 | --- | --- |
@@ -169,6 +182,7 @@ An external NATS server needs enough memory for all of the weddings' files.
 
 During a leader election or a reconnect, published events wait and are then stored in order. If you get ´log_unavailable´, wait for ´Retry-After´ and
 publish the event again with the same ID; it is stored only once. The Centrifuge JavaScript SDK times out after 5 s by default, so set ´timeout: 20000´.
+An [overloaded](../operate/run.md#overload) node refuses events with the same code.
 
 Four other codes have the status 503. ´shutting_down´ and ´engine_unavailable´ (a shard is moving) resolve automatically.
 ´integration_broken´ and ´analytics_missing´ resolve when you complete the configuration.`,

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"reflect"
@@ -95,9 +96,9 @@ func (n declaredNumber) oneLine() string { return strings.Join(strings.Fields(n.
 // limit adds a row.
 func (p *referencePage) limit(t *testing.T, name string, numbers map[string]declaredNumber) {
 	t.Helper()
-	n := numbers[name]
-	what, effect, ok := strings.Cut(n.oneLine(), limitMarker)
-	if !ok {
+	n, declared := numbers[name]
+	what, effect, ok := strings.Cut(cmp.Or(limitTexts[name], n.oneLine()), limitMarker)
+	if !declared || !ok {
 		t.Errorf("%s is not in the code, or its comment lacks %q", name, limitMarker)
 		return
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -146,6 +147,7 @@ func TestReferenceSettings(t *testing.T) {
 	}
 	var p referencePage
 	p.line("# Settings\n\nThese are all settings of a node. [Configure](../operate/run.md#configure) explains how to set them.")
+	p.line("For example, `log.eventAge` is the key `eventAge` under `log` in the file, the variable `WEDSYNC_LOG_EVENT_AGE`, or `--set log.eventAge=7d`.")
 	for pair := range slices.Chunk(file.Content[0].Content, 2) {
 		p.line("\n## %s\n", pair[0].Value)
 		if pair[1].Kind == yaml.MappingNode {
@@ -156,14 +158,15 @@ func TestReferenceSettings(t *testing.T) {
 		}
 		p.line("| setting and default | meaning |\n| --- | --- |")
 		for _, row := range settingRows(t, nil, "", pair) {
-			p.line("| %s | %s |", strings.Join(row.defaults, "<br>"), row.meaning)
+			p.line("| %s | %s |", cmp.Or(strings.Join(row.defaults, "<br>"), codeSpan(row.key)), row.meaning)
 		}
 	}
 	p.check(t, "settings.md")
 }
 
-// settingRow lists the settings that one comment describes.
+// settingRow lists the settings that one comment describes. The row of a group of settings can have only its key.
 type settingRow struct {
+	key      string
 	defaults []string
 	meaning  string
 }
@@ -174,7 +177,7 @@ func settingRows(t *testing.T, rows []settingRow, prefix string, pairs []*yaml.N
 	for pair := range slices.Chunk(pairs, 2) {
 		key, value := prefix+pair[0].Value, pair[1]
 		if meaning := commentText(pair[0]); meaning != "" || len(rows) == 0 && value.Kind != yaml.MappingNode {
-			rows = append(rows, settingRow{meaning: meaning})
+			rows = append(rows, settingRow{key: key, meaning: meaning})
 		}
 		if value.Kind == yaml.MappingNode && len(value.Content) > 0 {
 			rows = settingRows(t, rows, key+".", value.Content)
@@ -213,7 +216,7 @@ func TestReferenceMetrics(t *testing.T) {
 
 	var p referencePage
 	p.line("# Metrics\n\n`GET /metrics` serves these metrics, and the standard ones of the Go runtime and the process. Some appear only in a\n" +
-		"cluster, on the node that runs the recorder, or after their first use. [Monitor](../operate/run.md#monitor) says which to watch.")
+		"cluster, on the node that runs the recorder, or after their first use. [Monitor](../operate/run.md#monitor) has alert rules for them.")
 	p.line("\n| metric and labels | meaning |\n| --- | --- |")
 	for _, name := range slices.Sorted(maps.Keys(metrics)) {
 		p.line("| %s | %s |", codeSpan(name+strings.TrimSuffix(metrics[name].labels, "{}")), markdownEscaper.Replace(metrics[name].help))

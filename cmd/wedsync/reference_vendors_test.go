@@ -39,14 +39,14 @@ func TestReferenceVendors(t *testing.T) {
 
 func (p *referencePage) vendor(t *testing.T, d contract.Description) {
 	t.Helper()
-	p.line("\n## %s\n\n%s\n", d.Vendor, d.Name)
-	p.line("- Documented protocol: %s", markdownEscaper.Replace(d.Documented))
+	p.line("\n## %s\n\n- Name: %s", d.Vendor, d.Name)
+	p.line("- What is documented: %s", markdownEscaper.Replace(d.Documented))
 	sends, receives := codeSpans(d.Sends, ", "), codeSpans(d.Receives, ", ")
 	if slices.Contains(d.Receives, contract.AnyType) {
 		receives = "any event type"
 	}
-	p.line("- wedsync sends it: %s.", cmp.Or(sends, "any event type"))
-	p.line("- Its webhooks publish: %s.", cmp.Or(receives, "nothing"))
+	p.line("- What wedsync sends to it: %s.", cmp.Or(sends, "any event type"))
+	p.line("- What its webhooks publish: %s.", cmp.Or(receives, "nothing"))
 	if d.Profiles {
 		p.line("- It stores client profiles.")
 	}

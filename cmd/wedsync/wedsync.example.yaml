@@ -296,6 +296,7 @@ delivery:
 # Limits for each owner (a supplier, a couple or an agency), so that one owner cannot exhaust what all of them share.
 # Integrations without an owner are exempt. See docs/reference/limits.md.
 owners:
+  # Maximum integrations of one owner, and maximum mappings that the owner stores. An agency may have more.
   maxIntegrations: 100
   maxMappings: 500
   # Share of the space for configuration and secrets.
@@ -317,7 +318,7 @@ owners:
 weddings:
   # The source that alone may change a fact: api (your backend), client, webhook or webhook:<integration>.
   # Others can only propose a value. Empty: the planner and the couple may change it. With anyone, so may
-  # suppliers. Give all nodes the same values. See docs/build/weddings.md.
+  # suppliers. Give all nodes the same values. See docs/reference/guarantees.md.
   factOwners:
     couple: ""
     start: ""
