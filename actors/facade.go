@@ -130,7 +130,7 @@ func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*even
 
 // Progress returns the status of the deliveries of events in the log, limited to those for which sees returns true.
 // It reads the record log and asks the integrations' actors about pending deliveries. It waits up to wait for all
-// deliveries to finish.
+// deliveries to finish, and for the events' weddings to store them; see [status.ErrUnapplied].
 func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]status.Progress, error) {
 	return s.status.Progress(ctx, events, wait, sees)
 }

@@ -3,6 +3,7 @@ package actors_test
 import (
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -98,5 +99,31 @@ func TestProgressOfAnEventThatGoesNowhere(t *testing.T) {
 	}
 	if all, err := n.Progress(t.Context(), events, time.Hour, everything); len(all) != 0 || err != nil {
 		t.Errorf("%v, %v", all, err)
+	}
+}
+
+// An event without deliveries has nothing else that would make a caller wait for its wedding.
+func TestProgressWaitsUntilTheWeddingHasTheEvent(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for _, place := range []string{"Old Mill", "Barn"} { // the first event creates the wedding
+		n.awaitShards()
+		n.placement.set("")
+		n.awaitNoShards()
+		events := []*event.Event{n.statedAgo(0, "couple:updates:c1", strings.ToLower(place[:3]), nil, `{"venue":"`+place+`"}`)}
+		if _, err := n.Progress(t.Context(), events, time.Millisecond, everything); !errors.Is(err, status.ErrUnapplied) {
+			t.Errorf("%s, while nothing is routed: %v", place, err)
+		}
+		other := []*event.Event{n.statedAgo(0, "news:all", events[0].ID, nil, `{}`)}
+		if _, err := n.Progress(t.Context(), other, time.Hour, everything); err != nil {
+			t.Errorf("an event without a wedding: %v", err)
+		}
+		n.placement.set(n.name)
+		if _, err := n.Progress(t.Context(), events, testkit.Timeout, everything); err != nil {
+			t.Fatal(err)
+		}
+		if w, err := n.Weddings().Get(t.Context(), "c1"); err != nil || w.Facts.Values()["place"] != place {
+			t.Fatalf("after the wait for %s: %+v, %v", place, w, err)
+		}
 	}
 }

@@ -138,20 +138,24 @@ func (pv Previewer) Applied(ctx context.Context, ev *event.Event) (*wedding.Wedd
 	if w.Version == version || !w.Filter().KeepsUpToDate() {
 		return w, nil
 	}
-	if pending, err := pv.unapplied(ctx, ev.Seq); pending || err != nil {
+	if pending, err := pv.Unapplied(ctx, ev); pending || err != nil {
 		return w, err
 	}
 	at, err = pv.s.place(ctx, st) // it has been applied since, or belongs to a deleted wedding with the same ID
 	return at.Found, err
 }
 
-// unapplied reports whether the event at a position may still be applied to its wedding, by routing or from the backlog.
-func (pv Previewer) unapplied(ctx context.Context, seq uint64) (bool, error) {
-	if routed, err := pv.s.Journal.Routing.RoutedUpTo(ctx); routed < seq || err != nil {
+// Unapplied reports whether an event may still be applied to a wedding, by routing or from the backlog.
+func (pv Previewer) Unapplied(ctx context.Context, ev *event.Event) (bool, error) {
+	if pv.s.Statement(ev) == nil {
+		return false, nil
+	}
+	oldest, err := pv.s.Journal.Routing.Unrouted(ctx, []string{ev.Channel}, 1)
+	if err != nil || len(oldest) > 0 && oldest[0].Seq <= ev.Seq {
 		return true, err
 	}
 	backlog, err := pv.s.Journal.Routing.Backlog(ctx)
-	return slices.ContainsFunc(backlog, func(span progress.Span) bool { return span.From <= seq && seq <= span.To }), err
+	return slices.ContainsFunc(backlog, func(span progress.Span) bool { return span.From <= ev.Seq && ev.Seq <= span.To }), err
 }
 
 // Relayed returns the stored event of an update as a system's mapping takes it now. It returns nil if the update was for another

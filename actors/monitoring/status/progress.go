@@ -26,6 +26,8 @@ type Service struct {
 	ScheduledCounts func(ctx context.Context, integration string) map[string]scheduled.Count
 	// Relayed returns the updates that bring an event's change to further recipients. One that is only due has no ID.
 	Relayed func(ctx context.Context, ev *event.Event) ([]*event.Delivery, error)
+	// Unapplied reports whether an event's wedding may still lack it.
+	Unapplied func(ctx context.Context, ev *event.Event) (bool, error)
 	// Unreviewed returns, by integration, the IDs of the deliveries that wait for a review after a restore.
 	Unreviewed func(context.Context) map[string]map[string]bool
 }
@@ -68,7 +70,8 @@ const (
 )
 
 // Progress returns the status of the events' deliveries for which sees returns true, including the updates and digests that
-// carry their changes. It waits up to wait for them to finish.
+// carry their changes. It waits up to wait for them to finish, and for the events' weddings to store the events. If the time is
+// up and only the latter is missing, it returns the status together with [ErrUnapplied].
 func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
 	f := progressTracker{
 		Service: s, sees: sees, events: map[eventKey]*event.Event{},
@@ -100,7 +103,11 @@ func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time
 			return nil, err
 		}
 	}
-	return f.all(), nil
+	all := f.all()
+	if wait == 0 || slices.ContainsFunc(all, func(p Progress) bool { return !p.Ended() }) {
+		return all, nil
+	}
+	return all, s.awaitApplied(ctx, events, all, until)
 }
 
 type eventKey struct{ channel, id string }

@@ -1,7 +1,9 @@
 package status
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -42,6 +44,33 @@ func (f *progressTracker) awaitUpdates(ctx context.Context, events []*event.Even
 			return ctx.Err()
 		}
 	}
+}
+
+// ErrUnapplied reports that an event has no pending deliveries, but that its wedding may still lack it.
+var ErrUnapplied = errors.New("the event has not been applied to its wedding yet")
+
+// awaitApplied waits until the events' weddings have stored them, but no longer than until. A wedding stores an event before it is
+// sent, so one that was delivered needs no wait.
+func (s *Service) awaitApplied(ctx context.Context, events []*event.Event, all []Progress, until time.Time) error {
+	pauses := backoff.Backoff{First: firstPoll, Max: longestPoll}
+	for _, ev := range events {
+		sent := func(p Progress) bool {
+			return p.Outcome == event.Delivered && p.EventID == ev.ID && p.Channel == ev.Channel
+		}
+		for !slices.ContainsFunc(all, sent) {
+			unapplied, err := s.Unapplied(ctx, ev)
+			if err != nil {
+				return err
+			}
+			if !unapplied {
+				break
+			}
+			if !time.Now().Before(until) || !backoff.Sleep(ctx, min(pauses.Next(), time.Until(until))) {
+				return cmp.Or(ctx.Err(), ErrUnapplied)
+			}
+		}
+	}
+	return nil
 }
 
 func (f *progressTracker) addUpdate(d *event.Delivery) {

@@ -114,7 +114,8 @@ func (svc *Service) follow(ctx context.Context, c op.Caller, events []*event.Eve
 	all, err := svc.cfg.Engine.Progress(ctx, events, wait, func(integration, channel string) bool {
 		return visible.SeesDelivery(svc.cfg.Registry, c, integration, channel) || c.SomeChannels() && strings.HasPrefix(channel, event.RemindersChannel)
 	})
-	if err != nil {
+	unapplied := errors.Is(err, status.ErrUnapplied)
+	if err != nil && !unapplied {
 		return p, err
 	}
 	p = Settlement{Deliveries: append([]status.Progress{}, all...)}
@@ -127,7 +128,7 @@ func (svc *Service) follow(ctx context.Context, c op.Caller, events []*event.Eve
 		})
 	}
 	_ = g.Wait() // nothing fails
-	p.Settled = !slices.ContainsFunc(p.Deliveries, func(d status.Progress) bool { return !d.Ended() })
+	p.Settled = !unapplied && !slices.ContainsFunc(p.Deliveries, func(d status.Progress) bool { return !d.Ended() })
 	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d status.Progress) bool {
 		return !visible.SeesDelivery(svc.cfg.Registry, c, d.Integration, d.Channel)
 	})
