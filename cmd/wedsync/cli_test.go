@@ -305,6 +305,18 @@ func TestPublishFollowsAnEvent(t *testing.T) {
 	}
 }
 
+func TestFailedWaitSaysThatTheEventWasAccepted(t *testing.T) {
+	t.Parallel()
+	refusal := answer{403, `{"status":403,"code":"scope_missing","detail":"the key lacks deliveries:read"}`}
+	for publish, accepted := range map[answer]bool{{202, `{"id":"e1","channels":[]}`}: true, refusal: false} {
+		node := newStandIn(t, map[string]answer{"POST /api/events": publish, "GET /api/events/e1?wait=20s": refusal})
+		got := wedsync(t, "publish", "a:1", "a.b", "--wait=1m", "--json", "--addr", node.URL)
+		if got.code != exitFailed || !strings.Contains(got.errors, "deliveries:read") || strings.Contains(got.errors, "e1 was accepted") != accepted {
+			t.Errorf("after status %d: %+v", publish.status, got)
+		}
+	}
+}
+
 func TestVersion(t *testing.T) {
 	t.Parallel()
 	if got := wedsync(t, "version"); got.code != exitOK || !strings.HasPrefix(got.out, "wedsync ") || !strings.Contains(got.out, " go1.") {

@@ -27,7 +27,7 @@ type PublishCmd struct {
 	OccurredAt  time.Time `help:"When it happened, in RFC 3339. Default: now." placeholder:"TIME"`
 
 	Also []string      `help:"Additional channel; repeatable. The event is published on all channels or on none." placeholder:"CHANNEL"`
-	Wait time.Duration `help:"Wait up to this long for all deliveries to finish, and show their status." placeholder:"DURATION"`
+	Wait time.Duration `help:"Wait up to this long until the wedding has the event and all deliveries have finished, and show their status. Needs the scope deliveries:read." placeholder:"DURATION"`
 }
 
 // Help returns the details that --help prints.
@@ -79,7 +79,10 @@ func (c PublishCmd) follow(ctx context.Context, w cli.World, p cli.Printer, node
 		p.Note(fmt.Sprintf("event %s is in the log at sequence %d, on %s", done.ID, at.Seq, at.Channel))
 	}
 	if c.Wait > 0 {
-		return showProgress(ctx, node, p, done.ID, c.Wait)
+		if err := showProgress(ctx, node, p, done.ID, c.Wait); err != nil {
+			return fmt.Errorf("event %s was accepted, so do not publish it again; only --wait failed: %w", done.ID, err)
+		}
+		return nil
 	}
 	if p.JSON {
 		return p.Line(done)
@@ -96,7 +99,7 @@ func showProgress(ctx context.Context, node *cli.Client, p cli.Printer, id strin
 	if err := printProgress(p, done); err != nil || done.Settled {
 		return err
 	}
-	return fmt.Errorf("some deliveries are still pending; check again with \"wedsync deliveries event %s\"", done.ID)
+	return fmt.Errorf("the event or some deliveries are still pending; check again with \"wedsync deliveries event %s\"", done.ID)
 }
 
 func printProgress(p cli.Printer, done api.Published) error {
