@@ -56,7 +56,7 @@ func TestBackupOfARunningNode(t *testing.T) {
 	if got := wedsync(t, append(restore, "--set", "log.shards=4")...); got.code != exitFailed || !strings.Contains(got.errors, "set the shard count to 8") {
 		t.Errorf("with other shards: %+v", got)
 	}
-	if got := wedsync(t, restore...); got.code != exitOK || !strings.Contains(got.errors, "EV.snapshot restored (") {
+	if got := wedsync(t, restore...); got.code != exitOK || !strings.Contains(got.out, "log restored from the backup") {
 		t.Fatalf("%+v", got)
 	}
 	m := startNode(t, other)

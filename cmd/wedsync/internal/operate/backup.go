@@ -209,19 +209,19 @@ func (f *backupFolder) finish(err error) (backup.Manifest, error) {
 	return m, file.Replace(filepath.Join(f.path, backup.ManifestFile), []byte(text))
 }
 
-// progress returns a callback that prints the progress of each file periodically and when the file is complete.
+// progress returns a callback that prints the progress periodically, so that a short run prints nothing.
 func progress(to io.Writer, quiet bool, done string) func(backup.Progress) {
 	last := time.Now()
 	return func(p backup.Progress) {
 		switch {
-		case quiet:
+		case quiet, time.Since(last) < cli.ProgressInterval:
+			return
 		case p.Done:
 			fmt.Fprintf(to, "%s %s (%s)\n", p.File, done, megabytes(p.Bytes))
-			last = time.Now()
-		case time.Since(last) >= cli.ProgressInterval:
+		default:
 			fmt.Fprintf(to, "%s: %s so far\n", p.File, megabytes(p.Bytes))
-			last = time.Now()
 		}
+		last = time.Now()
 	}
 }
 
