@@ -69,15 +69,17 @@ func (w *world) tell(p *publication) {
 	}
 	t := &tale{keeper: pick(w, w.keepers...), event: event.Event{Seq: p.seq, Type: event.TypeTimelineUpdated, AcceptedAt: p.accepted}}
 	t.event.Payload, _ = json.Marshal(payload) // a map of numbers cannot fail
-	if w.chance(0.2) {
-		t.event.Type = "form.submitted" // it is never superseded
-	}
+	neverSuperseded := w.chance(0.2) // like an event of a type that the product has declared
 	if w.chance(w.Late) {
 		t.event.OccurredAt = p.accepted.Add(-w.upTo(w.Duration))
 	}
 	t.statement.Read(&t.event, nil)
+	t.statement.Keep = t.statement.Keep || neverSuperseded
+	if len(t.statement.Facts) == 0 {
+		w.fail("%s states no facts, so it tests nothing", p.id)
+	}
 	p.tale = t
-	w.note("event: has facts", nil, p.id, t.keeper.record.ID, t.event.Type, string(t.event.Payload), t.statement.Stamp.Time())
+	w.note("event: has facts", nil, p.id, t.keeper.record.ID, "keep", neverSuperseded, string(t.event.Payload), t.statement.Stamp.Time())
 }
 
 func (t *tale) contents() []event.Content {
