@@ -17,8 +17,7 @@ import (
 
 type integrationsBackfillCmd struct {
 	integrationArg
-	Since  string `required:"" help:"Start of the period: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d." placeholder:"TIME"`
-	Until  string `help:"End of the period, in the same format. A date includes that day. Default: now." placeholder:"TIME"`
+	periodFlags
 	DryRun bool   `help:"Count the deliveries without sending them."`
 	RunID  string `name:"run" help:"Resume the run with this ID, using the same --since and --until. Within a day, nothing is sent twice." placeholder:"ID"`
 }
@@ -46,8 +45,12 @@ type backfillSum struct {
 }
 
 func (c integrationsBackfillCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
+	window, err := c.window("")
+	if err != nil || window.Since == "" {
+		return cmp.Or(err, cli.Usagef("give the period with --since or --month"))
+	}
 	sum := backfillSum{Run: cmp.Or(c.RunID, "run_"+strings.ToLower(rand.Text()[:16])), DryRun: c.DryRun, Events: []resend.BackfillCount{}}
-	in := api.BackfillInputBody{Run: sum.Run, Since: c.Since, Until: c.Until, DryRun: c.DryRun}
+	in := api.BackfillInputBody{Run: sum.Run, Since: window.Since, Until: window.Until, DryRun: c.DryRun}
 	counts := map[resend.BackfillCount]int{}
 	for {
 		var params api.BackfillIntegrationParams

@@ -29,8 +29,7 @@ type deadFilter struct {
 	Reason      string `help:"Filter by failure reason, such as attempts_exhausted." placeholder:"CODE"`
 	Type        string `help:"Filter by event type." placeholder:"TYPE"`
 	Channel     string `help:"Filter by channel or channel pattern." placeholder:"PATTERN"`
-	Since       string `help:"Only deliveries that failed at or after this time: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d." placeholder:"TIME"`
-	Until       string `help:"Only deliveries that failed before this time, in the same format. A date includes that day." placeholder:"TIME"`
+	periodFlags
 }
 
 type deadListCmd struct {
@@ -41,6 +40,10 @@ type deadListCmd struct {
 }
 
 func (c deadListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
+	window, err := c.window(cli.Count(c.After))
+	if err != nil {
+		return err
+	}
 	find := func(w cli.Window) (any, error) {
 		params := &api.ListDeadLettersParams{
 			Integration: c.Integration, Vendor: c.Vendor, Reason: c.Reason, Type: c.Type, Channel: c.Channel,
@@ -58,7 +61,7 @@ func (c deadListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) e
 			cli.Count(d.Seq), cli.Timestamp(l.DiedAt), l.Delivery.Integration, l.Event.Type, l.Event.Channel,
 			strconv.Itoa(len(l.Attempts)), l.Reason, cli.Short(l.Detail, 60),
 		}
-	}}.Show(ctx, node, p, c.ListFlags, cli.Window{Since: c.Since, Until: c.Until, After: cli.Count(c.After)})
+	}}.Show(ctx, node, p, c.ListFlags, window)
 }
 
 type deadShowCmd struct {
@@ -157,9 +160,13 @@ func eachDead(p cli.Printer, seqs []uint64, done string, action func(seq uint64)
 
 // replayAll replays every page of matching dead letters.
 func (c deadReplayCmd) replayAll(ctx context.Context, node *cli.Client, p cli.Printer) error {
+	window, err := c.window("")
+	if err != nil {
+		return err
+	}
 	body := api.ReplayManyInputBody{
 		Integration: c.Integration, Vendor: c.Vendor, Reason: c.Reason, Type: c.Type, Channel: c.Channel,
-		Since: c.Since, Until: c.Until, DryRun: c.DryRun, Limit: 1000,
+		Since: window.Since, Until: window.Until, DryRun: c.DryRun, Limit: 1000,
 	}
 	var rows [][]string
 	failed, superseded := 0, 0

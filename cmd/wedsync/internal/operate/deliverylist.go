@@ -46,7 +46,11 @@ Examples:
 }
 
 func (c deliveriesListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	window := cli.Window{Since: c.Since, Until: c.Until, After: c.After, Limit: cmp.Or(c.Limit, cli.DefaultLimit)}
+	window, err := c.window(c.After)
+	if err != nil {
+		return err
+	}
+	window.Limit = cmp.Or(c.Limit, cli.DefaultLimit)
 	pending, finished := c.pending(ctx, node), c.finished(ctx, node)
 	onlyFinished := c.Outcome != "" || c.Counted || c.CSV
 	switch {

@@ -12,8 +12,9 @@ import (
 
 type integrationsResendCmd struct {
 	integrationArg
-	Since  string `help:"Also send the events since then: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d." placeholder:"TIME"`
-	DryRun bool   `help:"Count without sending."`
+	Since    string `help:"Also send the events since then: an RFC 3339 time, a date, or an age such as 24h or 7d." placeholder:"TIME"`
+	TimeZone string `help:"The time zone of a date, such as Europe/Berlin. Default: UTC." placeholder:"ZONE"`
+	DryRun   bool   `help:"Count without sending."`
 }
 
 func (integrationsResendCmd) Help() string {
@@ -25,7 +26,11 @@ state of each upcoming wedding that it may receive. If the command is interrupte
 }
 
 func (c integrationsResendCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	in := api.ResendInputBody{Since: c.Since, DryRun: c.DryRun}
+	window, err := periodFlags{Since: c.Since, TimeZone: c.TimeZone}.window("")
+	if err != nil {
+		return err
+	}
+	in := api.ResendInputBody{Since: window.Since, DryRun: c.DryRun}
 	for {
 		params := api.ResendIntegrationParams{IdempotencyKey: rand.Text()} // a retry must not send the part twice
 		sum, text, err := cli.Decode[api.ResendProgress](node.Retry(ctx, func() (any, error) {

@@ -11,13 +11,37 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/export"
+	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
 )
 
-// findFlags select a time range and a page of a ClickHouse search.
+// periodFlags select a period of time.
+type periodFlags struct {
+	Since    string `help:"Start of the period: an RFC 3339 time, a date, or an age such as 24h or 7d." placeholder:"TIME"`
+	Until    string `help:"End of the period, in the same format. A date includes that day. Default: now." placeholder:"TIME"`
+	Month    string `help:"A calendar month, instead of --since and --until." placeholder:"2027-06"`
+	TimeZone string `help:"The time zone of the month and of dates, such as Europe/Berlin. Default: UTC." placeholder:"ZONE"`
+}
+
+// window returns the period for an operation that knows neither months nor time zones. An age stays one, so that a repeated command
+// sends the same request.
+func (f periodFlags) window(after string) (cli.Window, error) {
+	since, until, err := period.Local{Month: f.Month, Since: f.Since, Until: f.Until, TimeZone: f.TimeZone}.Parse(time.Now())
+	if err != nil {
+		return cli.Window{}, cli.Usage(err)
+	}
+	exact := func(text string, at time.Time) string {
+		if _, err := time.Parse(time.DateOnly, text); err == nil || f.Month != "" {
+			return at.UTC().Format(time.RFC3339)
+		}
+		return text
+	}
+	return cli.Window{Since: exact(f.Since, since), Until: exact(f.Until, until), After: after}, nil
+}
+
+// findFlags select a period and a page of a ClickHouse search.
 type findFlags struct {
-	Since string `help:"Start of the period: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d. Default: no limit." placeholder:"TIME"`
-	Until string `help:"End of the period, in the same format. A date includes that day. Default: now." placeholder:"TIME"`
+	periodFlags
 	After string `help:"Continue from the cursor that the previous page printed." placeholder:"CURSOR"`
 	cli.ListFlags
 }
@@ -54,6 +78,10 @@ Examples:
 
 // Run runs the command.
 func (c AuditCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
+	window, err := c.window(c.After)
+	if err != nil {
+		return err
+	}
 	find := func(w cli.Window) (any, error) {
 		return node.Raw.FindAudit(ctx, &api.FindAuditParams{
 			Actor: c.Actor, Action: c.Action, Target: c.Target, Outcome: c.Outcome,
@@ -63,7 +91,7 @@ func (c AuditCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) erro
 	head := []string{"time", "actor", "action", "target", "outcome", "from", "detail"}
 	return cli.Search[analytics.AuditRow]{Find: find, None: "nothing found", CSV: export.Audit(), Head: head, Rows: func(r analytics.AuditRow) [][]string {
 		return cli.Continued([]string{cli.Timestamp(r.At), r.Actor, r.Action, withName(r.Target, r.TargetName), r.Outcome, r.From}, strings.Split(r.Detail, "\n"))
-	}}.Show(ctx, node, p, c.ListFlags, cli.Window{Since: c.Since, Until: c.Until, After: c.After})
+	}}.Show(ctx, node, p, c.ListFlags, window)
 }
 
 // DeliveriesCmd is "wedsync deliveries".

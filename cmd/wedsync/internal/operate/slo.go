@@ -25,20 +25,18 @@ type SLOCmd struct {
 
 	cli.NodeFlags
 	partyFlags
-	By       string        `help:"Break down by vendor, category, integration, event_type, wedding, agency, owner or publisher." enum:"overall,vendor,category,integration,event_type,wedding,agency,owner,publisher" default:"overall"`
-	Since    string        `help:"Start of the period: an RFC 3339 time, a date, or an age such as 24h or 7d. Default: 30 days before the end." placeholder:"TIME"`
-	Until    string        `help:"End of the period, in the same format. A date includes that day. Default: now." placeholder:"TIME"`
-	Month    string        `help:"A calendar month, instead of --since and --until." placeholder:"2027-06"`
-	TimeZone string        `help:"The time zone of the month and of dates, such as Europe/Berlin. Default: UTC." placeholder:"ZONE"`
-	Compare  bool          `help:"Also show the previous month, or the previous period of the same length."`
-	Limit    int           `help:"Show only this many rows, those with the least error budget left; -1 shows all. Default: 100 for weddings and publishers, otherwise all." placeholder:"N"`
-	Watch    time.Duration `help:"Refresh at this interval (1s or more) until interrupted. With --json, print one report per line." placeholder:"5s"`
+	periodFlags
+	By      string        `help:"Break down by vendor, category, integration, event_type, wedding, agency, owner or publisher." enum:"overall,vendor,category,integration,event_type,wedding,agency,owner,publisher" default:"overall"`
+	Compare bool          `help:"Also show the previous month, or the previous period of the same length."`
+	Limit   int           `help:"Show only this many rows, those with the least error budget left; -1 shows all. Default: 100 for weddings and publishers, otherwise all." placeholder:"N"`
+	Watch   time.Duration `help:"Refresh at this interval (1s or more) until interrupted. With --json, print one report per line." placeholder:"5s"`
 }
 
 // Help returns the details that --help prints.
 func (SLOCmd) Help() string {
 	return `The numbers come from ClickHouse and lag by a few seconds. Without ClickHouse the report is marked "live
 only": it covers the last hour from the nodes' memory, and supports only overall, vendor and integration.
+Without --since or --month, the period is 30 days.
 
 A delivery counts with its last known outcome, when it was due; docs/measure/slo.md lists what is excluded. "Budget
 left" is the share of the error budget that remains, and is negative when the budget is overspent. A budget is
