@@ -162,6 +162,17 @@ test("the manual's getToken outlasts a 502, and the list shows which weddings ar
   assert.deepEqual(rows, [['m1', 'planned', start], ['m2', 'cancelled', start], ['m3', 'planned', 'postponed']])
 })
 
+test("the manual's subscription prints an event", async (t) => {
+  const channel = 'supplier:dashboard:42'
+  const client = connectWith(t, () => clientToken(tokenKey, { sub: 'u6', channels: [channel] }))
+  const [, script] = (await readManual('build/clients.md')).match(/## Follow events.*?```js\n(.*?)```/s)
+  const { promise: printed, resolve } = Promise.withResolvers()
+  new Function('client', 'console', script)(client, { log: (type, payload) => type === 'note.added' && resolve(payload) })
+  await client.getSubscription(channel).ready()
+  await wedsync.publish({ channels: [channel], type: 'note.added', payload: { text: 'Bring umbrellas' } })
+  assert.deepEqual(await printed, { text: 'Bring umbrellas' })
+})
+
 test('mistakes are reported', async (t) => {
   const client = connect(t)
   assert.throws(() => liveWedding(client, undefined), /not 'undefined'/)
