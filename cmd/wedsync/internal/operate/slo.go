@@ -89,7 +89,7 @@ func (c SLOCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error 
 		case p.JSON:
 			err = p.Object(text)
 		default:
-			err = sayReport(p, &report)
+			err = c.sayReport(p, &report)
 		}
 		if err != nil || c.Watch == 0 || !backoff.Sleep(ctx, c.Watch) {
 			return err
@@ -98,7 +98,7 @@ func (c SLOCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error 
 }
 
 // sayReport prints a report as text.
-func sayReport(p cli.Printer, report *analytics.SLOReport) error {
+func (c SLOCmd) sayReport(p cli.Printer, report *analytics.SLOReport) error {
 	timestamp := cli.Timestamp
 	if zone := fact.Location(report.TimeZone); zone != nil {
 		timestamp = func(t time.Time) string { return t.In(zone).Format(time.RFC3339) }
@@ -120,6 +120,9 @@ func sayReport(p cli.Printer, report *analytics.SLOReport) error {
 	counted := slices.ContainsFunc(report.Rows, func(r analytics.SLORow) bool { return r.Of(analytics.ForLatency) > 0 })
 	if !counted && report.Others == 0 && !report.IncompleteBefore.After(report.Since) {
 		p.Say("This period has no deliveries that count toward the objectives.")
+		if c.Supplier != "" {
+			p.Say("Check that %q is the supplier's ID; \"wedsync slo --by owner\" lists them.", cli.Plain(c.Supplier))
+		}
 	}
 	head, rows := sloTable(report)
 	if err := p.Table(head, rows); err != nil {
