@@ -308,7 +308,7 @@ owners:
   # Share of log.deadBytes.
   deadPercent: 5
   # Messages through your accounts per UTC day, including verification codes and tests. Cancellations and date
-  # changes are always sent, and one author's messages cannot use up another's share. See docs/integrate/mappings.md.
+  # changes are always sent, and one author's messages cannot use up another's share.
   messagesPerDay: 500
   # An agency's share of the limits.perDay of each of your accounts.
   ceilingPercent: 50

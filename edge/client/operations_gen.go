@@ -6720,7 +6720,7 @@ type ExportWeddingParams struct{}
 
 // ExportWedding calls GET /api/weddings/{id}/data.
 //
-// Export all stored data about a couple. Returns, in full, all the data that an erasure would find. An agency gets the part that it holds. The export scans the whole log and never includes secrets.
+// Export all stored data about a couple. Returns the data that an erasure would find; see docs/reference/personal-data.md for the exceptions. An agency gets the part that it holds. The export scans the whole log and never includes secrets.
 func (o Operations) ExportWedding(ctx context.Context, id string, params *ExportWeddingParams) (result DataOf, err error) {
 	r := request{method: "GET", route: "/api/weddings/{id}/data", params: params, ids: []any{id}, takes: 600 * time.Second}
 	err = o.perform(ctx, r, &result)
@@ -6846,7 +6846,7 @@ func (o Operations) GetParticipant(ctx context.Context, id string, participant s
 
 // PutParticipant calls PUT /api/weddings/{id}/participants/{participant}.
 //
-// Add or update a participant. Lets the supplier see the wedding, which must exist. No event is published on the supplier's channel. It requires a planner's API key: one for all owners, or an agency's.
+// Add or update a participant. Lets the supplier see the wedding, which must exist. It requires a planner's API key: one for all owners, or an agency's.
 func (o Operations) PutParticipant(ctx context.Context, id string, participant string, body Participant, params *PutParticipantParams) (result Participant, err error) {
 	r := request{method: "PUT", route: "/api/weddings/{id}/participants/{participant}", params: params, ids: []any{id, participant}, body: body}
 	err = o.perform(ctx, r, &result)

@@ -138,7 +138,7 @@ func (b *booking) noteConfirmed(id string) {
 	b.standing, b.everConfirmed = append(b.standing, id), append(b.everConfirmed, id)
 }
 
-// noteCancelled follows the rules in docs/build/weddings.md.
+// noteCancelled ends the booking with that ID, or all if there is none. An unknown ID ends the booking that has no ID.
 func (b *booking) noteCancelled(id, source string) {
 	unknown := !slices.Contains(b.everConfirmed, id)
 	b.standing = filter(b.standing, func(other string) bool {

@@ -68,7 +68,7 @@ func describe() contract.Description {
 				Name: "headers", Label: "Headers", Example: `{"X-Api-Key": "{secret}"}`,
 				Help: "extra headers to send with each webhook, as a JSON object of strings; {secret} is replaced by header_secret",
 			},
-			{Name: "verify_header", Label: "Signature header", Example: "X-Hub-Signature-256", Help: "the header with the signature, for senders that do not follow Standard Webhooks. The webhook secret is then used as the key without decoding. Without a message ID, an identical body within 24 hours counts as a duplicate"},
+			{Name: "verify_header", Label: "Signature header", Example: "X-Hub-Signature-256", Help: "the header with the signature, for senders that do not follow Standard Webhooks. The webhook secret is then used as the key without decoding. Without a message ID, a body that equals the previous one counts as a duplicate"},
 			{Name: "verify_id", Label: "Message id", Example: "X-GitHub-Delivery", Help: "the header or body field (such as body.event.id) with the message ID, which distinguishes messages that have identical bodies"},
 			{Name: "verify_algorithm", Label: "Signature algorithm", Default: "sha256", Help: "the HMAC hash function: sha256, sha1 or sha512"},
 			{Name: "verify_encoding", Label: "Signature encoding", Default: "hex", Help: "how the signature is encoded: hex or base64"},

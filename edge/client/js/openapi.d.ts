@@ -1973,7 +1973,7 @@ export interface paths {
         };
         /**
          * Export all stored data about a couple
-         * @description Returns, in full, all the data that an erasure would find. An agency gets the part that it holds. The export scans the whole log and never includes secrets.
+         * @description Returns the data that an erasure would find; see docs/reference/personal-data.md for the exceptions. An agency gets the part that it holds. The export scans the whole log and never includes secrets.
          */
         get: operations["export-wedding"];
         put?: never;
@@ -2150,7 +2150,7 @@ export interface paths {
         get: operations["get-participant"];
         /**
          * Add or update a participant
-         * @description Lets the supplier see the wedding, which must exist. No event is published on the supplier's channel. It requires a planner's API key: one for all owners, or an agency's.
+         * @description Lets the supplier see the wedding, which must exist. It requires a planner's API key: one for all owners, or an agency's.
          */
         put: operations["put-participant"];
         post?: never;

@@ -66,7 +66,7 @@ func New(set *op.Set, cfg Config) *Service {
 		op.Details("A supplier's API key sees only that supplier's entry."))
 	svc.Put = op.Add(r, "put-participant", "PUT /api/weddings/{id}/participants/{participant}", svc.putParticipant, op.Needs(access.WeddingsWrite),
 		"Add or update a participant",
-		op.Details("Lets the supplier see the wedding, which must exist. No event is published on the supplier's channel."+op.PlannersOnlyDoc))
+		op.Details("Lets the supplier see the wedding, which must exist."+op.PlannersOnlyDoc))
 	svc.Store = op.Add(r, "put-participant", op.NoRoute, svc.storeParticipant, op.Needs(access.WeddingsWrite), "")
 	svc.Remove = op.AddAction(r, "delete-participant", "DELETE /api/weddings/{id}/participants/{participant}", svc.deleteParticipant, op.Needs(access.WeddingsWrite),
 		"Remove a participant",

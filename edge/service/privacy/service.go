@@ -89,7 +89,7 @@ func New(set *op.Set, cfg Config) *Service {
 	const once = " The export scans the whole log and never includes secrets."
 	op.Add(r, "export-wedding", "GET /api/weddings/{id}/data", svc.exportWedding, op.Needs(access.WeddingsExport),
 		"Export all stored data about a couple", op.Timeout(eraseTimeout),
-		op.Details("Returns, in full, all the data that an erasure would find. An agency gets the part that it holds."+once))
+		op.Details("Returns the data that an erasure would find; see docs/reference/personal-data.md for the exceptions. An agency gets the part that it holds."+once))
 	op.Add(r, "export-person", "POST /api/people/data", svc.exportPerson, op.Needs(access.WeddingsExport),
 		"Export all stored data about a person", op.Timeout(eraseTimeout),
 		op.Details("The email address or phone number is sent in the body, so that it does not appear in URLs."+once))

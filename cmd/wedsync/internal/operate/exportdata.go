@@ -24,9 +24,9 @@ type ExportDataCmd struct {
 
 // Help returns the details that --help prints.
 func (ExportDataCmd) Help() string {
-	return `Exports all the data that "wedsync erase" would remove. The HTML page is a single file that works offline in
-any browser. The export includes what other people wrote to or about the couple or person, so review it before
-you hand it over.`
+	return `Exports the data that "wedsync erase" would remove; docs/reference/personal-data.md lists the exceptions. The
+HTML page is a single file that works offline in any browser. The export includes what other people wrote to or
+about the couple or person, so review it before you hand it over.`
 }
 
 // Run runs the command.
