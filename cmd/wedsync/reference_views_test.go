@@ -14,7 +14,7 @@ import (
 var unnumberedMigrations = []string{"additions.sql", "causes.sql", "outcomes.sql", "rebuilds.sql", "messages.sql"}
 
 var (
-	viewStatement = regexp.MustCompile(`(?ms)((?:^-- [^\n]*\n)*)^CREATE VIEW IF NOT EXISTS (\w+)\n\(\n(.*?)\n\)\n.*^COMMENT '([^\n]*)'\z`)
+	viewStatement = regexp.MustCompile(`(?s)((?:-- [^\n]*\n)*)CREATE VIEW IF NOT EXISTS (\w+)\n\(\n(.*?)\n\)\n.*\nCOMMENT '([^\n]*)'\z`)
 	viewColumn    = regexp.MustCompile(`^\s*(\w+)\s+(.*) COMMENT '(.*)',?$`)
 	sameColumn    = regexp.MustCompile(`^As in the view (\w+)`)
 	storageHint   = regexp.MustCompile(`LowCardinality\((.*)\)`)

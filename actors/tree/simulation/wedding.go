@@ -69,6 +69,7 @@ func (w *world) tell(p *publication) {
 	}
 	t := &tale{keeper: pick(w, w.keepers...), event: event.Event{Seq: p.seq, Type: event.TypeTimelineUpdated, AcceptedAt: p.accepted}}
 	t.event.Payload, _ = json.Marshal(payload) // a map of numbers cannot fail
+
 	neverSuperseded := w.chance(0.2) // like an event of a type that the product has declared
 	if w.chance(w.Late) {
 		t.event.OccurredAt = p.accepted.Add(-w.upTo(w.Duration))

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
@@ -16,9 +15,9 @@ func TestProgressIsPrintedOnlyWhenItTakesLong(t *testing.T) {
 		var out strings.Builder
 		report := progress(&out, false, "restored")
 		report(backup.Progress{File: "first", Done: true})
-		time.Sleep(cli.ProgressInterval)
+		synctest.Sleep(cli.ProgressInterval)
 		report(backup.Progress{File: "large", Bytes: 1 << 20})
-		time.Sleep(cli.ProgressInterval)
+		synctest.Sleep(cli.ProgressInterval)
 		report(backup.Progress{File: "large", Bytes: 2 << 20, Done: true})
 		report(backup.Progress{File: "last", Done: true})
 		if want := "large: 1.0 MiB so far\nlarge restored (2.0 MiB)\n"; out.String() != want {
