@@ -105,6 +105,7 @@ func (s *shell) paste(commands []docCommand) []string {
 	for _, c := range commands {
 		script = append(script, c.command)
 	}
+	script[len(script)-1] += "jobs -r\n" // whatever the page leaves running is unexpected output
 	ports := freeTutorialPorts(s.t)
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*within)
 	defer cancel()
@@ -114,6 +115,9 @@ func (s *shell) paste(commands []docCommand) []string {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // with its background jobs
 	out, err := cmd.CombinedOutput()
+	if cmd.Process != nil {
+		_ = cmd.Cancel() // it fails if no job is left
+	}
 	outputs := strings.Split(string(out), separator)
 	if err != nil || len(outputs) < len(commands) {
 		s.t.Errorf("the shell ended at line %d: %v", commands[len(outputs)-1].line, err)
