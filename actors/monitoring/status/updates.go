@@ -49,8 +49,8 @@ func (f *progressTracker) awaitUpdates(ctx context.Context, events []*event.Even
 // ErrUnapplied reports that an event has no pending deliveries, but that its wedding may still lack it.
 var ErrUnapplied = errors.New("the event has not been applied to its wedding yet")
 
-// awaitApplied waits until the events' weddings have stored them, but no longer than until. A wedding stores an event before it is
-// sent, so one that was delivered needs no wait.
+// awaitApplied waits until the events' weddings have stored them, but no longer than until. A wedding that is available stores
+// an event before it is sent, so one that was delivered needs no wait.
 func (s *Service) awaitApplied(ctx context.Context, events []*event.Event, all []Progress, until time.Time) error {
 	pauses := backoff.Backoff{First: firstPoll, Max: longestPoll}
 	for _, ev := range events {

@@ -99,7 +99,7 @@ func showProgress(ctx context.Context, node *cli.Client, p cli.Printer, id strin
 	if err := printProgress(p, done); err != nil || done.Settled {
 		return err
 	}
-	return fmt.Errorf("the event or some deliveries are still pending; check again with \"wedsync deliveries event %s\"", done.ID)
+	return fmt.Errorf("the event or some deliveries are still pending; check again with \"wedsync deliveries event %s --wait 1m\"", done.ID)
 }
 
 func printProgress(p cli.Printer, done api.Published) error {
