@@ -31,7 +31,7 @@ OR_CONTINUE = $(if $(OPTIONAL),|| echo 'make: continuing without that part' >&2)
 # Each tool's file name ends with its version, so changing the version installs it again.
 GOFUMPT    := $(TOOLS)/gofumpt@v0.12.0
 GOLANGCI   := $(TOOLS)/golangci-lint@v2.16.0
-GORELEASER := $(TOOLS)/goreleaser@v2.20.7
+GORELEASER := $(TOOLS)/goreleaser@v2.17.0
 GOVULN     := $(TOOLS)/govulncheck@v1.11.0
 HELM       := $(TOOLS)/helm@v4.3.3
 OAPI       := $(TOOLS)/oapi-codegen@v2.9.0
