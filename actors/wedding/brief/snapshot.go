@@ -184,12 +184,13 @@ func (sn *Snapshot) lastEnd() event.Moment {
 
 // Over reports whether the wedding has taken place.
 func (sn *Snapshot) Over(now time.Time) bool {
-	start := sn.Facts.Start()
-	return !start.IsZero() && !now.Before(facts.OverAt(start, sn.lastEnd()))
+	return !sn.Facts.Start().IsZero() && !now.Before(sn.OverAt())
 }
 
 // OverAt returns when a wedding with a start stops being upcoming.
-func (sn *Snapshot) OverAt() time.Time { return facts.OverAt(sn.Facts.Start(), sn.lastEnd()) }
+func (sn *Snapshot) OverAt() time.Time {
+	return facts.OverAt(sn.Facts.Start(), sn.lastEnd(), sn.Facts.Value(facts.TimeZone))
+}
 
 // Upcoming reports whether the wedding is not over, and somebody works on it at most some days after today in its local time.
 func (sn *Snapshot) Upcoming(now time.Time, days int) bool {

@@ -57,7 +57,7 @@ func Deadline(sum *event.WeddingSummary, now time.Time) time.Time {
 	var all []outreach.Appointment
 	add := func(start, end string) {
 		if at := facts.ParseMoment(start); !at.IsZero() {
-			all = append(all, outreach.Appointment{Start: at.Time, Over: facts.OverAt(at, facts.ParseMoment(end))})
+			all = append(all, outreach.Appointment{Start: at.Time, Over: facts.OverAt(at, facts.ParseMoment(end), sum.TimeZone)})
 		}
 	}
 	add(sum.Start, sum.End)

@@ -82,7 +82,7 @@ func (fs Set) MovesToPast(start string, now time.Time) bool {
 func isPastDay(m event.Moment, now time.Time) bool {
 	zone := m.Location()
 	if m.AllDay {
-		zone = time.FixedZone("", -12*60*60)
+		zone = lastZone
 	}
 	return m.Format(time.DateOnly) < now.In(zone).Format(time.DateOnly)
 }

@@ -137,11 +137,16 @@ func DayOf(m event.Moment) time.Time {
 // DateOf returns the date of a local time.
 func DateOf(text string) string { return text[:min(len(text), len(time.DateOnly))] }
 
-// OverAt returns the time by which a wedding has certainly taken place. end may be zero.
-func OverAt(start, end event.Moment) time.Time {
+// lastZone is where a day ends last.
+var lastZone = time.FixedZone("", -12*60*60)
+
+// OverAt returns the time by which a wedding has certainly taken place. end may be zero. A date without a time lasts until
+// midnight in the named zone, or everywhere if that is empty.
+func OverAt(start, end event.Moment, zone string) time.Time {
 	over := start.Add(6 * time.Hour)
 	if start.AllDay {
-		over = start.Add(24 * time.Hour)
+		year, month, day := start.Date()
+		over = time.Date(year, month, day+1, 0, 0, 0, 0, cmp.Or(fact.Location(zone), lastZone))
 	}
 	if end.After(over) {
 		return end.Time
@@ -179,7 +184,7 @@ func (fs Set) FormerStarts() (all []event.Moment) {
 	}
 	for _, c := range earlier {
 		start := fs.Local(c.Value)
-		if len(all) < formerDaysKept && moved.Before(OverAt(start, event.Moment{})) && !slices.ContainsFunc(days, DayOf(start).Equal) {
+		if len(all) < formerDaysKept && moved.Before(OverAt(start, event.Moment{}, fs.Value(TimeZone))) && !slices.ContainsFunc(days, DayOf(start).Equal) {
 			all, days = append(all, start), append(days, DayOf(start))
 		}
 	}
@@ -188,7 +193,7 @@ func (fs Set) FormerStarts() (all []event.Moment) {
 
 // WithinDays reports whether a period is not over, and starts at most some days after today in the wedding's local time. end may be zero.
 func (fs Set) WithinDays(start, end event.Moment, now time.Time, days int) bool {
-	if start.IsZero() || !now.Before(OverAt(start, end)) {
+	if start.IsZero() || !now.Before(OverAt(start, end, fs.Value(TimeZone))) {
 		return false
 	}
 	zone := cmp.Or(fact.Location(fs[TimeZone].Current().Value), start.Location())
