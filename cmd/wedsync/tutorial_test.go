@@ -105,7 +105,7 @@ func (s *shell) paste(commands []docCommand) []string {
 	for _, c := range commands {
 		script = append(script, c.command)
 	}
-	script[len(script)-1] += "jobs -r\n" // whatever the page leaves running is unexpected output
+	script[len(script)-1] += "\njobs -r" // whatever the page leaves running is unexpected output
 	ports := freeTutorialPorts(s.t)
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*within)
 	defer cancel()
