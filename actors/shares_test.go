@@ -97,7 +97,7 @@ func TestQueueShareLimitsOneOwner(t *testing.T) {
 			t.Parallel()
 			testkit.Integration(t)
 			clock := &wall{}
-			clock.set(t, "2027-06-13T03:00:00+02:00")
+			clock.set(t, "2027-06-14T03:00:00+02:00") // the wedding is over everywhere, so quiet hours apply
 			n, hers, others := startAs(t, node{workBytes: smallPart, now: clock.now}), newSink(t), newSink(t)
 			n.connect("other", others, func(in *event.Integration) { in.Owner = nil })
 			n.connect("band", others)
