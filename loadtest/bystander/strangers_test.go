@@ -18,6 +18,7 @@ import (
 const (
 	strangers     = 40 // the integrations that get each event of a burst
 	strangerHosts = 8
+	largestBatch  = 1000 // the API's limit
 )
 
 // notes describes events for the strangers.
@@ -27,7 +28,7 @@ type notes struct {
 	padding  int // bytes that are added to each text
 }
 
-// publish starts publishing the notes in one batch, on the channels busy:{supplierId}:N.
+// publish starts publishing the notes, on the channels busy:{supplierId}:N.
 func (s *stage) publish(client *nodeproc.Client, n notes) {
 	events := make([]object, n.count)
 	for i := range events {
@@ -42,9 +43,11 @@ func note(channel string, number, padding int) object {
 }
 
 func (s *stage) publishEvents(client *nodeproc.Client, events []object) {
-	s.cause(func() error {
-		return s.insist(func() error { return s.publishBatch(client, events) })
-	})
+	for batch := range slices.Chunk(events, largestBatch) {
+		s.cause(func() error {
+			return s.insist(func() error { return s.publishBatch(client, batch) })
+		})
+	}
 }
 
 // publishBatch returns the first event's error as a *nodeproc.StatusError. The events have IDs, so it may be repeated.
@@ -171,7 +174,7 @@ func (s *stage) burst(client *nodeproc.Client, ids []string, n notes) trouble {
 func (s *stage) stuckBurst(ids []string, condition func(event.Health) bool) trouble {
 	witness := s.newVendor(vendors.Config{Discard: true, Notify: s.countSent})
 	witnesses := s.connect("witness", 1, func(id string, _ int) (event.Integration, event.Secrets) { return witness.Integration(id) })
-	n := notes{count: 1000} // routing them takes much longer than one of her edits
+	n := notes{count: 2000} // routing them takes much longer than one of her edits
 	s.burst(s.stranger, slices.Concat(ids, witnesses), n)
 	isStuck := func(id string) bool { return s.stuck(id, condition)() }
 	return trouble{backlog: n.count, bursts: true, active: func() bool { return slices.ContainsFunc(ids, isStuck) }}
