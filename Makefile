@@ -142,11 +142,11 @@ lint-deploy: generate-manifests ## Check the Helm chart and the manifests
 vulnerabilities: $(GOVULN) ## Look for known vulnerabilities in the dependencies
 	$(SCRIPTS)/vulnerabilities.sh $(GOVULN) $(PACKAGES)
 
-install-test: $(HELM) ## Build the packages, and install them in a container
+install-test: $(HELM) $(TOOLS)/wedsync@$(RELEASED) ## Build the packages, and install them in a container
 	$(INSTALL) packages systemd-nspawn systemd-container rpm
 	$(MAKE) release DIST=bin/release PLATFORMS=linux/$$(go env GOHOSTARCH)
 	HELM=$(HELM) deploy/package/chart.sh bin/release
-	deploy/package/test.sh bin/release
+	deploy/package/test.sh bin/release $(TOOLS)/wedsync@$(RELEASED)
 
 kubernetes-test: $(HELM) ## Apply the chart to a Kubernetes API server
 	$(INSTALL) kubernetes $(TOOLS)/kubernetes

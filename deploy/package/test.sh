@@ -10,7 +10,7 @@ log=$files/commands.log
 
 fail() { echo "install-test: $*" >&2; exit 1; }
 
-outside() { # release directory
+outside() { # release directory, binary of the earlier release
   [ "$(id -u)" = 0 ] || fail 'the installation test must run as root'
   for tool in apt-get dpkg-deb rpm systemd-nspawn curl ssh-keygen; do
     command -v "$tool" >/dev/null || fail "$tool is missing; this needs Debian with rpm, systemd-container, curl and openssh-client"
@@ -20,12 +20,7 @@ outside() { # release directory
   trap 'rm -rf "$work"' EXIT
   repository=$(realpath "$here/../..")
   install_with_go
-  mkdir "$work/before"
-  earlier=$(sed -n 's/^\s*firstRelease .*commit: "\([0-9a-f]*\)".*/\1/p' "$repository/loadtest/upgrade/releases_test.go")
-  [ -n "$earlier" ] || fail 'cannot find firstRelease in loadtest/upgrade/releases_test.go'
-  git -C "$repository" archive "$earlier" | tar -x -C "$work/before"
-  CGO_ENABLED=0 go build -C "$work/before" -trimpath -buildvcs=false -o wedsync ./cmd/wedsync
-  unshare --mount "$here/test.sh" inside "$(realpath "$1")" "$work/before/wedsync"
+  unshare --mount "$here/test.sh" inside "$(realpath "$1")" "$(realpath "$2")"
 }
 
 # install_with_go tests "go install". A tagged local clone replaces the public repository, and all other modules come
@@ -53,7 +48,7 @@ inside() { # release directory, binary of the earlier release
   copy=$copy/root
   mkdir -p "$copy$files"/{new,older}
   cp "$1"/* "$copy$files/new"
-  cp "$2" "$copy$files/older"
+  cp "$2" "$copy$files/older/wedsync"
   cp "$here"/{test.sh,../../docs/operate/install.md} "$copy$files"
   cat >"$copy/etc/systemd/system/wedsync-test.service" <<UNIT
 [Unit]
@@ -85,13 +80,12 @@ run_section() {
   eval "$commands" >>"$log" 2>&1
 }
 
-# build_old_package builds a package for the earlier release, which shipped without one. It takes the new package, swaps
-# in the old binary, changes the configuration file, and removes "config check", which the old binary lacks.
+# build_old_package builds a package for the earlier release. It takes the new package, swaps in the old binary, and
+# changes the configuration file.
 build_old_package() {
   dpkg-deb --raw-extract wedsync_*_"$arch".deb ../package
   mv ../older/wedsync ../package/usr/bin
   sed -i 's/^Version: .*/Version: 0.0.0~0/' ../package/DEBIAN/control
-  sed -i '/config check/d' ../package/usr/lib/systemd/system/wedsync.service
   echo '# from the previous release' >>../package/etc/wedsync/wedsync.yaml
   dpkg-deb -Znone --build ../package ../older/wedsync_0.0.0~0_"$arch".deb >/dev/null
 }
@@ -163,7 +157,7 @@ upgrade() {
   cmp -s /usr/bin/wedsync "/proc/$(systemctl show --property=MainPID --value wedsync)/exe" || fail 'the node still runs the old binary'
   curl -sf -H "Authorization: Bearer $(cat /var/lib/wedsync/api.key)" http://127.0.0.1:8080/api/channels/supplier:dashboard:42/history |
     grep -q before-upgrade || fail 'the event published before the upgrade is missing'
-  start_vendors # the old simulators expect request formats that have since been corrected
+  start_vendors # those of the new release
   check_delivery after-upgrade
   remove
 }
@@ -216,5 +210,5 @@ scenarios() {
 
 case "$1" in
 inside | scenarios) "$@" ;;
-*) outside "$1" ;;
+*) outside "$@" ;;
 esac
