@@ -22,6 +22,7 @@ import (
 // text blocks. It changes only the ports, and adds no waits or retries. To run one page, use -run TestDocumentsAsWritten/start/tutorial.
 func TestDocumentsAsWritten(t *testing.T) {
 	t.Parallel()
+	testkit.WholeNode(t)
 	const docs = "../../docs/"
 	pages, err := filepath.Glob(docs + "*/*.md")
 	if err != nil {
