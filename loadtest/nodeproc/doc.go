@@ -1,5 +1,5 @@
-// Package nodeproc runs wedsync nodes as child processes and calls their HTTP API. Benchmarks and end-to-end
-// tests use it.
+// Package nodeproc runs wedsync nodes as child processes and calls their HTTP API. Package rig builds
+// clusters from them.
 //
 //	n, err := nodeproc.Start(nodeproc.Config{Binary: "bin/wedsync", Dir: dir})
 //	err = n.Ready(ctx)

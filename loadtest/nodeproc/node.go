@@ -85,7 +85,6 @@ func (n *Node) WebSocketURL() string { return "ws://" + n.cfg.Addr + "/connectio
 // Ready waits until the node reports that it is ready, even if it is degraded. It returns an error if the
 // process exits or ctx is done first.
 func (n *Node) Ready(ctx context.Context) error {
-	tick := time.Tick(2 * time.Millisecond)
 	last := errors.New("no readiness check has completed")
 	for {
 		err := n.CheckReady(ctx)
@@ -95,8 +94,10 @@ func (n *Node) Ready(ctx context.Context) error {
 		if ctx.Err() == nil {
 			last = err
 		}
+		// A benchmark learns the time of a start to within 2 %, and a slow start costs few requests.
+		pause := min(max(time.Since(n.started)/50, 2*time.Millisecond), 100*time.Millisecond)
 		select {
-		case <-tick:
+		case <-time.After(pause):
 		case <-n.done:
 			return fmt.Errorf("the node exited before it was ready: %w", cmp.Or(n.err, errors.New("exit code 0")))
 		case <-ctx.Done():

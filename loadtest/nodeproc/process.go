@@ -1,8 +1,11 @@
 package nodeproc
 
 import (
+	"context"
+	"errors"
 	"os/exec"
 	"runtime"
+	"syscall"
 	"time"
 )
 
@@ -54,4 +57,13 @@ func (p *Process) Started() time.Time { return p.started }
 func (p *Process) Kill() {
 	_ = p.cmd.Process.Kill()
 	<-p.done
+}
+
+// Pause suspends the process with SIGSTOP for d, or until ctx is done.
+func (p *Process) Pause(ctx context.Context, d time.Duration) error {
+	if err := p.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
+		return err
+	}
+	interrupted := Sleep(ctx, d)
+	return errors.Join(interrupted, p.cmd.Process.Signal(syscall.SIGCONT))
 }

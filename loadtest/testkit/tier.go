@@ -20,8 +20,16 @@ func Integration(tb testing.TB) {
 // starts a whole node, or needs a database as one does.
 func WholeNode(tb testing.TB) {
 	tb.Helper()
-	if os.Getenv("WEDSYNC_TEST_SCENES_ONLY") != "" && !strings.HasPrefix(tb.Name(), "TestScene") {
-		tb.Skip("left to make verify") //nolint:forbidigo // The report counts it, and checks that the later tier runs it.
+	if !strings.HasPrefix(tb.Name(), "TestScene") {
+		Variant(tb)
+	}
+}
+
+// Variant leaves the test to "make verify". Call it from a costly test whose behavior another test covers in "make test".
+func Variant(tb testing.TB) {
+	tb.Helper()
+	if os.Getenv("WEDSYNC_TEST_SCENES_ONLY") != "" {
+		tb.Skip("left to make verify") //nolint:forbidigo // The report lists it for the later tier.
 	}
 }
 
