@@ -1,9 +1,6 @@
 # Configuration for golangci-lint v2. The Makefile pins the version.
 version: "2"
 
-run:
-  timeout: 30m
-
 linters:
   default: none
   enable:
@@ -16,6 +13,7 @@ linters:
     - errcheck
     - errname
     - errorlint
+    - exhaustruct_v5
     - fatcontext
     - forbidigo
     - funlen
@@ -53,6 +51,16 @@ linters:
     - zerologlint
 
   settings:
+    # A service's literal names every dependency, so that none is nil by omission.
+    exhaustruct_v5:
+      explicit-mode: true
+      enforce-patterns:
+        - '.*/wedsync/actors/.*\.(Common|Services?)$'
+        - '.*/wedsync/actors/(pipeline|planning|queue|routing).*\.(Accounts|Admission|BacklogMeter|Composer|Config|Daily|Gate|Router|Sender|Syncer|Upkeep|Writer)$'
+        - '.*/wedsync/edge/(service/.*|importer|outbox/mirror)\.Config$'
+      ignore-patterns: # their constructors take the dependencies
+        - '.*/(circuits|health)\.Service$'
+
     # The rules enforce the layers in ARCHITECTURE.md. Tests are exempt.
     depguard:
       rules:
@@ -133,6 +141,27 @@ linters:
           deny:
             - { pkg: github.com/alecthomas/kong, desc: &flags "only cmd reads flags, environment and files" }
             - { pkg: flag$, desc: *flags }
+
+        # The NATS server and ClickHouse's driver slow down the build of every program and test that depends on them.
+        nats-server:
+          files: ["${config-path}/{actors,analytics,cluster,edge}/**", "!${config-path}/cluster/journal/*.go", "!${config-path}/cluster/journal/{backup,integrity}/*.go", "!${config-path}/cluster/journal/internal/{backend,cores,damage,lastseq,natsserver}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/nats-io/nats-server/v2/server$, desc: &server "links the NATS server; use logparts and the log's parts" }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/integrity, desc: *server }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/cores, desc: *server }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/damage, desc: *server }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/lastseq, desc: *server }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/natsserver, desc: *server }
+        whole-journal:
+          files: ["${config-path}/actors/*/**", "${config-path}/{cluster,edge}/**", "!${config-path}/cluster/journal/*.go", "!${config-path}/actors/keeper/keepertest/*.go", "!${config-path}/edge/{admin,api,portal,service/nodes}/**", "!$test"]
+          deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal$, desc: *server }
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/backup, desc: *server }
+        clickhouse-driver:
+          files: ["${config-path}/{actors,edge}/**", "${config-path}/analytics/{alerts,live,model}/*.go", "!${config-path}/edge/{admin,api,export,portal}/**", "!${config-path}/edge/service/{deliveries,reports}/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/ClickHouse, desc: &driver "links ClickHouse's driver; use analytics/model" }
+            - { pkg: github.com/wedsync/wedsync/analytics$, desc: *driver }
 
         # The folders in actors, highest first. Each rule keeps one of them from all that are lower.
         actors-tree:
@@ -383,8 +412,9 @@ linters:
 
         # The log's parts, highest first, as cluster/journal/doc.go draws them. Only a higher layer may import a part.
         journal-backend:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest}/*.go", "!$test"]
           deny:
+            - { pkg: github.com/wedsync/wedsync/cluster/journal/logparts$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/backend$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/eventlog$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/shards$, desc: *down }
@@ -392,43 +422,43 @@ linters:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/eraser$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/backup$, desc: *down }
         journal-assets:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/assets$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/offsets$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/clientsync$, desc: *down }
         journal-buckets:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/buckets$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/workqueue$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/recordlog$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/weddinglog$, desc: *down }
         journal-space:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/space$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/bus$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/integrity$, desc: *down }
         journal-natsconn:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/natsconn$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/durability$, desc: *down }
         journal-cores:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/cores$, desc: *down }
         journal-nodehealth:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/nodehealth$, desc: *down }
         journal-layout:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores,nodehealth}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores,nodehealth}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/layout$, desc: *down }
         journal-debounce:
-          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores,nodehealth,layout}/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*/**", "!${config-path}/cluster/journal/{,internal/}{logops,logparts,journaltest,backend,eventlog,shards,retention,eraser,backup,assets,offsets,clientsync,buckets,workqueue,recordlog,weddinglog,space,bus,integrity,natsconn,durability,cores,nodehealth,layout}/*.go", "!$test"]
           deny:
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/debounce$, desc: *down }
             - { pkg: github.com/wedsync/wedsync/cluster/journal/internal/unread$, desc: *down }
@@ -512,7 +542,7 @@ linters:
     generated: strict
     rules:
       - path: _test\.go
-        linters: [bodyclose, errcheck, funlen, gosec, noctx, unparam, perfsprint]
+        linters: [bodyclose, errcheck, exhaustruct_v5, funlen, gosec, noctx, unparam, perfsprint]
       - path: _test\.go
         linters: [forbidigo]
         text: (os\.(Getenv|LookupEnv|Environ|Exit)|fmt\.Print)
@@ -527,6 +557,9 @@ linters:
       - path: ^cmd/
         linters: [gosec]
         text: G304
+      # A test's service has what that test uses.
+      - path: ^actors/keeper/keepertest/
+        linters: [exhaustruct_v5]
       # The helpers of tests use only their own files.
       - path: ^actors/adapter/internal/adaptertest/
         linters: [errcheck, gosec]
@@ -537,8 +570,8 @@ linters:
       - path: ^actors/keeper/
         linters: [unparam]
         text: \.run - result
-      # The aliases are documented in package contract.
-      - path: ^actors/adapter/alias\.go
+      # The aliases are documented in the packages contract and model.
+      - path: ^(actors/adapter|analytics)/alias\.go
         linters: [revive]
         text: "^exported:"
       # Each vendor's file registers it, once, before main.

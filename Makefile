@@ -16,7 +16,7 @@ export GOFLAGS := $(strip $(subst $(FASTER),,$(GOFLAGS)) $(FASTER))
 export CGO_ENABLED ?= 0
 
 # The latest release, which loadtest/upgrade and "make compare" build.
-RELEASED := 475938d1
+RELEASED := efdd5517
 
 BIN     := bin/wedsync
 TOOLS   := $(CURDIR)/.tools
@@ -28,17 +28,20 @@ INSTALL := $(SCRIPTS)/install.sh
 OPTIONAL :=
 OR_CONTINUE = $(if $(OPTIONAL),|| echo 'make: continuing without that part' >&2)
 
-# Each tool's file name ends with its version, so changing the version installs it again.
-GOFUMPT    := $(TOOLS)/gofumpt@v0.12.0
-GOLANGCI   := $(TOOLS)/golangci-lint@v2.16.0
-GORELEASER := $(TOOLS)/goreleaser@v2.17.0
-GOVULN     := $(TOOLS)/govulncheck@v1.11.0
-HELM       := $(TOOLS)/helm@v4.3.3
-OAPI       := $(TOOLS)/oapi-codegen@v2.9.0
-OPENAPI_TS := $(TOOLS)/openapi-typescript@7.13.0
-REGCTL     := $(TOOLS)/regctl@v0.12.1
-TEMPL      := $(TOOLS)/templ@$(lastword $(shell grep 'github.com/a-h/templ ' go.mod))
-TYPESCRIPT := $(TOOLS)/typescript@7.1.2
+# Programs that are slow to build are kept outside the clone. Each path names the program's version and that of Go, so changing
+# either builds it again.
+KEPT       := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/wedsync/$(shell go env GOVERSION 2>/dev/null)
+PREVIOUS   := $(KEPT)/wedsync@$(RELEASED)
+GOFUMPT    := $(KEPT)/gofumpt@v0.12.0
+GOLANGCI   := $(KEPT)/golangci-lint@v2.16.0
+GORELEASER := $(KEPT)/goreleaser@v2.17.0
+GOVULN     := $(KEPT)/govulncheck@v1.11.0
+HELM       := $(KEPT)/helm@v4.3.3
+OAPI       := $(KEPT)/oapi-codegen@v2.9.0
+OPENAPI_TS := $(KEPT)/openapi-typescript@7.13.0
+REGCTL     := $(KEPT)/regctl@v0.12.1
+TEMPL      := $(KEPT)/templ@$(lastword $(shell grep 'github.com/a-h/templ ' go.mod))
+TYPESCRIPT := $(KEPT)/typescript@7.1.2
 TSC        := $(TYPESCRIPT)/node_modules/.bin/tsc
 
 # PKG and RUN select packages and tests. TESTFLAGS passes other flags to "go test".
@@ -47,6 +50,9 @@ PACKAGES := $(or $(PKG),./...)
 FUZZTIME ?= 20000x
 BENCH    ?= .
 COVERMIN ?= 90
+
+# A complete run of package-test lists here the tests that it leaves to node-test.
+export LEFT := bin/left-to-verify
 
 SHORT_CHAOS := -seed 1 -lenient -pace 150ms -faults 'kill leader,kill owner,pause owner,cut off one,drain one,join,power cut'
 
@@ -59,17 +65,20 @@ help:
 	$(SCRIPTS)/help.sh
 
 ## Build and run
-.PHONY: build demo demo-cluster example run
+.PHONY: build ready demo demo-cluster example run
 
 build: deps-go ## Build bin/wedsync
 	CGO_ENABLED=0 $(SCRIPTS)/build.sh $(BIN) ./cmd/wedsync
 
 demo run: OPTIONAL := yes
 
-demo: build deps-clickhouse ## Run the five wedding scenes through a real node and count what arrived
+ready:
+	$(MAKE) --jobs build deps-clickhouse OPTIONAL=$(OPTIONAL)
+
+demo: ready ## Run the five wedding scenes through a real node and count what arrived
 	exec $(BIN) demo $(ARGS)
 
-demo-cluster: build deps-clickhouse ## Run four nodes and kill the log's leader during a change (ARGS=--serve keeps them up)
+demo-cluster: ready ## Run four nodes and kill the log's leader during a change (ARGS=--serve keeps them up)
 	exec $(BIN) demo --cluster $(ARGS)
 
 example: build deps-example ## Run the example product, with its own PostgreSQL, node and mail server (see docs/build/database.md)
@@ -77,7 +86,7 @@ example: build deps-example ## Run the example product, with its own PostgreSQL,
 	go build -o $(TOOLS)/example ./loadtest/example
 	exec $(TOOLS)/example -binary $(BIN)
 
-run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./data
+run: ready ## Run a node on 127.0.0.1:8080 with its data in ./data
 	exec $(BIN) serve --sign-in $(ARGS)
 
 ## Test tiers (CI runs lint, test and verify)
@@ -92,20 +101,21 @@ lint: ## Run the linter and the type checkers, and check the generated code and 
 test: ## Test every package, and one scene each with a node, three nodes, ClickHouse, PostgreSQL, mail, an SDK and a browser
 	$(SCRIPTS)/steps.sh package-test
 
-verify: ## Run the other tests of whole nodes, and the cluster, crash, browser, race, upgrade and short chaos tests
-	$(SCRIPTS)/steps.sh node-test slow-test race race-nodes upgrade short-chaos
+# The steps that wait come first, so that the race detector's build has finished when it is needed.
+verify: deps deps-slow deps-race ## Run the variants and the other tests of whole nodes, and the cluster, crash, browser, race, upgrade and short chaos tests
+	$(SCRIPTS)/steps.sh --beside '$(BESIDE) compile-race' slow-test upgrade short-chaos node-test race race-nodes
 
-release-check: ## Run what a release needs beyond CI: packages, mutants, fuzzing, all race tests, coverage
-	$(SCRIPTS)/steps.sh lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all cover
+release-check: ## Run what a release needs beyond CI: packages, mutants, fuzzing, all race tests, other dates, coverage
+	$(SCRIPTS)/steps.sh lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all shifted-clock cover
 
 ## Steps of the tiers
-.PHONY: lint-go lint-js lint-manual package-test node-test slow-test race race-nodes upgrade short-chaos
-.PHONY: lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all cover
+.PHONY: lint-go lint-js lint-manual compile-tests compile-race package-test node-test slow-test race race-nodes upgrade short-chaos
+.PHONY: lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all shifted-clock cover
 
-lint-go: $(GOLANGCI) generate-pages generate-clients ## Run golangci-lint, which includes go vet, and look for conflict markers
+lint-go: deps-go $(GOLANGCI) $(TEMPL) $(OAPI) $(OPENAPI_TS) ## Run golangci-lint, which includes go vet, and look for conflict markers
 	! git grep -nE '^(<<<<<<<|>>>>>>>) '
-	$(SCRIPTS)/generate.sh unchanged '*_templ.go' edge/client/operations_gen.go edge/client/js/openapi.d.ts
-	$(GOLANGCI) run $(PACKAGES)
+	$(SCRIPTS)/generate.sh current $(TEMPL) $(OAPI) $(OPENAPI_TS)/node_modules/.bin/openapi-typescript
+	GOGC=400 GOMEMLIMIT=6GiB $(GOLANGCI) run $(PACKAGES)
 
 lint-js: $(TYPESCRIPT) deps-example ## Check the types of the JavaScript client, the editor and the example
 	$(TSC) -p edge/client/js --typeRoots $(TYPESCRIPT)/node_modules/@types
@@ -117,15 +127,24 @@ lint-manual: deps-go ## Compile the Go code of the latest release's manual
 	go build ./loadtest/testdata/manual/...
 
 package-test: ## Run the ordinary tests of every package; unless CI is set, skip and list those that lack a part
-	$(MAKE) --jobs build deps OPTIONAL=$(if $(CI),,yes)
+	$(MAKE) --jobs compile-tests deps OPTIONAL=$(if $(CI),,yes)
 	$(SCRIPTS)/test.sh $@
 
-node-test: ## Run the tests of whole nodes that package-test leaves out
+# These compile what package-test and the race detector need, while other steps wait.
+compile-tests: build
+compile-tests compile-race:
+	$(SCRIPTS)/test.sh $@
+
+$(LEFT): $(wildcard $(shell git ls-files --cached --others --exclude-standard '*.go' 2>/dev/null))
+	$(MAKE) package-test TESTFLAGS=
+
+node-test: $(if $(PKG)$(RUN),,$(LEFT)) ## Run the variants and the tests of whole nodes, which package-test leaves out
 slow-test: deps-slow ## Run the tests whose names begin with TestCluster, TestCrash or TestLong
 race: deps-race ## Run the concurrent packages' short tests with the race detector
 race-nodes: deps-race ## Run a whole node and a cluster with the race detector
 race-all: deps-race deps-slow ## Run all tests with the race detector
-upgrade: ## Upgrade from the latest release, and open the archived data of every release
+upgrade: export WEDSYNC_TEST_RELEASED := $(PREVIOUS)
+upgrade: $(PREVIOUS) ## Upgrade from the latest release, and open the archived data of every release
 node-test slow-test race race-nodes race-all upgrade: build deps
 	$(SCRIPTS)/test.sh $@
 
@@ -142,11 +161,11 @@ lint-deploy: generate-manifests ## Check the Helm chart and the manifests
 vulnerabilities: $(GOVULN) ## Look for known vulnerabilities in the dependencies
 	$(SCRIPTS)/vulnerabilities.sh $(GOVULN) $(PACKAGES)
 
-install-test: $(HELM) $(TOOLS)/wedsync@$(RELEASED) ## Build the packages, and install them in a container
+install-test: $(HELM) $(PREVIOUS) ## Build the packages, and install them in a container
 	$(INSTALL) packages systemd-nspawn systemd-container rpm
 	$(MAKE) release DIST=bin/release PLATFORMS=linux/$$(go env GOHOSTARCH)
 	HELM=$(HELM) deploy/package/chart.sh bin/release
-	deploy/package/test.sh bin/release $(TOOLS)/wedsync@$(RELEASED)
+	deploy/package/test.sh bin/release $(PREVIOUS)
 
 kubernetes-test: $(HELM) ## Apply the chart to a Kubernetes API server
 	$(INSTALL) kubernetes $(TOOLS)/kubernetes
@@ -158,26 +177,24 @@ simulate-bugs: deps-go ## Put known bugs into the delivery core and the weddings
 fuzz: deps-go ## Run every fuzz target for FUZZTIME, which is a number of inputs or a duration
 	$(SCRIPTS)/fuzz.sh $(FUZZTIME) $(PACKAGES)
 
+shifted-clock: deps deps-slow deps-race ## Run all tests at five other dates and hours (MOMENTS=far-future,dst-end; see docs/develop/testing.md)
+	$(SCRIPTS)/shifted-clock.sh $(RELEASED)
+
 cover: deps deps-slow ## Run all tests and print the statement coverage; fails below COVERMIN
 	$(SCRIPTS)/cover.sh $(COVERMIN) $(SHORT_CHAOS)
 
 ## Measure and explore
 .PHONY: compare compare-optimized profile bench bench-bystander bench-edge microbench chaos season simulate simulate-people
 
-compare: build $(TOOLS)/wedsync@$(RELEASED) ## Compare the speed with the latest release's (ARGS="-cases instant,burst")
-	exec go run ./loadtest/bench -binary $(BIN) -before $(TOOLS)/wedsync@$(RELEASED) -only compare $(ARGS)
+compare: build $(PREVIOUS) ## Compare the speed with the latest release's (ARGS="-cases patch,couple")
+	exec go run ./loadtest/bench -binary $(BIN) -before $(PREVIOUS) -only compare $(ARGS)
 
-compare-optimized: deps-go $(TOOLS)/wedsync@$(RELEASED) ## Like compare, with the tree optimized as in a release; this compiles every package again
+compare-optimized: deps-go $(PREVIOUS) ## Like compare, with the tree optimized as in a release; this compiles every package again
 	GOFLAGS='-trimpath -pgo=$(PROFILE)' $(SCRIPTS)/build.sh $(BIN)-optimized ./cmd/wedsync
-	exec go run ./loadtest/bench -binary $(BIN)-optimized -before $(TOOLS)/wedsync@$(RELEASED) -only compare $(ARGS)
+	exec go run ./loadtest/bench -binary $(BIN)-optimized -before $(PREVIOUS) -only compare $(ARGS)
 
 profile: build ## Renew the CPU profile with which releases are optimized
 	exec go run ./loadtest/bench -binary $(BIN) -only profile -profile $(PROFILE)
-
-$(TOOLS)/wedsync@$(RELEASED):
-	source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
-		git archive $(RELEASED) | tar -x -C "$$source"; \
-		cd "$$source"; $(CURDIR)/$(SCRIPTS)/build.sh $@ ./cmd/wedsync
 
 bench: build deps-js deps-browser ## Measure a node against its targets and print a table (ARGS="-only latency")
 	exec go run ./loadtest/bench -binary $(BIN) $(ARGS)
@@ -229,7 +246,7 @@ sign: ## Sign the checksums of the release in dist with an SSH key (KEY=~/.ssh/i
 	rm -f dist/SHA256SUMS.sig
 	ssh-keygen -Y sign -n file -f $(or $(KEY),$(error name the signing key: make sign KEY=~/.ssh/id_ed25519)) dist/SHA256SUMS
 
-clean: ## Remove built files and installed tools (not ./data)
+clean: ## Remove built files and installed parts (not ./data, nor the programs in ~/.cache/wedsync)
 	rm -rf bin dist coverage $(TOOLS) loadtest/js/node_modules docs/example/node_modules
 	find . \( -path ./.git -o -path ./data \) -prune -o -type f \( -name '*.test' -o -name '*.prof' \) -exec rm -f {} +
 
@@ -274,24 +291,26 @@ $(TOOLS)/modules.stamp: go.mod go.sum
 %/node_modules/.installed: %/package-lock.json
 	$(INSTALL) npm_modules $* $(OR_CONTINUE)
 
-$(TOOLS)/gofumpt@%:
+$(PREVIOUS):
+	$(INSTALL) release $@ $(RELEASED)
+$(KEPT)/gofumpt@%:
 	$(INSTALL) go_tool $@ mvdan.cc/gofumpt@$*
-$(TOOLS)/golangci-lint@%:
+$(KEPT)/golangci-lint@%:
 	$(INSTALL) go_tool $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$*
-$(TOOLS)/goreleaser@%:
+$(KEPT)/goreleaser@%:
 	$(INSTALL) go_tool $@ github.com/goreleaser/goreleaser/v2@$*
-$(TOOLS)/govulncheck@%:
+$(KEPT)/govulncheck@%:
 	$(INSTALL) go_tool $@ golang.org/x/vuln/cmd/govulncheck@$*
-$(TOOLS)/helm@%:
+$(KEPT)/helm@%:
 	$(INSTALL) go_tool $@ helm.sh/helm/v4/cmd/helm@$*
-$(TOOLS)/oapi-codegen@%:
+$(KEPT)/oapi-codegen@%:
 	$(INSTALL) go_tool $@ github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@$*
-$(TOOLS)/regctl@%:
+$(KEPT)/regctl@%:
 	$(INSTALL) go_tool $@ github.com/regclient/regclient/cmd/regctl@$*
-$(TOOLS)/templ@%:
+$(KEPT)/templ@%:
 	$(INSTALL) go_tool $@ github.com/a-h/templ/cmd/templ@$*
 # openapi-typescript calls the compiler API of TypeScript 5, so it has its own copy.
-$(TOOLS)/openapi-typescript@%:
+$(KEPT)/openapi-typescript@%:
 	$(INSTALL) npm_tool $@ openapi-typescript@$* typescript@5.9.3
-$(TOOLS)/typescript@%:
+$(KEPT)/typescript@%:
 	$(INSTALL) npm_tool $@ typescript@$* @types/node@26.6.13

@@ -179,6 +179,7 @@ func TestMessageBudget(t *testing.T) {
 
 func TestBudgetChargesPendingDeliveryOnceAcrossRestart(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	now, _ := atNoon()
 	n := startAs(t, node{now: now}, messagesPerDay(1))
 	a := newSMSAccount(t, n)
@@ -194,9 +195,10 @@ func TestBudgetChargesPendingDeliveryOnceAcrossRestart(t *testing.T) {
 
 func TestBudgetSparesDigestWithCancellation(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	clock := &wall{} // frozen, so that both events fall into one window
 	clock.set(t, "2027-06-13T12:00:00Z")
-	n := startAs(t, node{now: clock.now}, messagesPerDay(1))
+	n := startAs(t, node{wall: clock}, messagesPerDay(1))
 	a := newSMSAccount(t, n)
 	a.share("hers", "cpl_lena", every(time.Second))
 	wantTestReason(t, n, "hers", "")

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -154,6 +155,7 @@ func TestReplayNeedsAMapping(t *testing.T) {
 
 func TestReplayToARemovedRecipientIsRefused(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	sim := n.whatsapp(texts)
 	n.rules("wa", event.Target{Recipients: []string{couple}})
@@ -169,6 +171,7 @@ func TestReplayToARemovedRecipientIsRefused(t *testing.T) {
 // A dead letter without its event keeps its body, and is checked by its channel and type.
 func TestReplayOfAnExpiredEvent(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
 	n.remap(`payload.notes == "a/0"`, nil)
@@ -225,6 +228,7 @@ func TestDigestChecksEachEvent(t *testing.T) {
 // A digest whose events have all lost their mapping is not sent. It can be replayed once the mapping is back.
 func TestDigestWithoutAMappingIsDeadLettered(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
 	n.tell("a", 0)
 	n.tell("a", 1)

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // wavering returns a node on which the florist has answered 12 times, and the planner has five notices.
@@ -37,6 +38,7 @@ func (c *chasing) notices(count int) event.PlannerNotice {
 
 func TestManyAnswersReachThePlannerAsTheLastOne(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c, _ := wavering(t)
 	c.restart(c.configure)
 	c.advance(time.Minute)

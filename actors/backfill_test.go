@@ -19,6 +19,7 @@ import (
 func TestBackfill(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	n, s := start(t), newSink(t)
 	n.connect("crm", s)
 	n.publish("crm", "a", 0, 310) // more than one part of a run
@@ -86,7 +87,7 @@ func TestResendSkipsSupersededEvents(t *testing.T) {
 		at := begin.Add(time.Duration(age) * time.Minute)
 		_, err := n.journal.Append(t.Context(), &event.Event{
 			V: event.Version, ID: id, Channel: "supplier:dashboard:crm:a", Type: "timeline.updated", Source: "api", WeddingID: "c1",
-			Payload: json.RawMessage(fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-09-04T1%d:00:00+02:00","notes":"moved"}`, age)), OccurredAt: at, AcceptedAt: at,
+			Payload: json.RawMessage(fmt.Sprintf(testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-09-04T1%d:00:00+02:00","notes":"moved"}`), age)), OccurredAt: at, AcceptedAt: at,
 		})
 		if err != nil {
 			t.Fatal(err)

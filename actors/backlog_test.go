@@ -71,6 +71,7 @@ func TestLongBacklogLetsTodaysWeddingPass(t *testing.T) {
 
 func TestChangeFromABacklogIsMergedOnce(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	const changes = 40
 	n, s := start(t), newSink(t)
 	lanes := []string{"a", "b", "c", "d", "e", "f", "g", "h"}
@@ -100,6 +101,7 @@ func TestChangeFromABacklogIsMergedOnce(t *testing.T) {
 
 func TestHangingVendorLeavesTheWindowOpen(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	const count = 600 // several windows
 	n, hanging, quick := start(t), newSink(t), newSink(t)
 	release := make(chan struct{})

@@ -57,6 +57,7 @@ func (n *node) awaitIncidents(ids ...string) (all []alerts.Incident) {
 
 func TestAccountsRateLimitIsReportedAsBehind(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	now, advance := atNoon()
 	n := start(t, func(c *actors.Config) { c.Now = now })
 	a := newSMSAccount(t, n)
@@ -156,6 +157,7 @@ func TestHangingVendorIsNamedWhileOthersWaitForItsSlot(t *testing.T) {
 
 func TestLogThatMissesChecksIsDownOnlyIfItStoresNothing(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	now, advance := atNoon()
 	n := start(t, func(c *actors.Config) { c.Now = now })
 	finder := n.finder("context deadline exceeded")

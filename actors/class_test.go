@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/pipeline/resend"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // publishAs appends a numbered event about a wedding of its own, which begins in three hours if the class is urgent.
@@ -108,6 +109,7 @@ func TestChangePassesABackfill(t *testing.T) {
 
 func TestOwnRateLimitStarvesNoClass(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	s, resume := stalledStudio(t, n, 100)
 	for class := priority.Bulk; class <= priority.Urgent; class++ {
@@ -128,6 +130,7 @@ func TestOwnRateLimitStarvesNoClass(t *testing.T) {
 
 func TestAccountRateServesClassesInOrder(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startAt(t, inMay)
 	a := newSMSAccount(t, n)
 	a.store(func(in *event.Integration) { in.Limits = event.Limits{PerSecond: 0.1, Burst: 1} })

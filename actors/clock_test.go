@@ -49,6 +49,7 @@ func (n *node) settle() {
 
 func TestNodesThatShareAClockSettleTogether(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	nodes := newNodes(t)
 	nodes.clock = clock.NewManual(instant(t, inMay))
 	nodes.owners("n1", "n2")

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const earlierLabel = "Earlier note, from before the cancellation: "
@@ -79,6 +80,8 @@ func (c *chasing) deleteWedding(id string) {
 
 func TestNoteWithoutFactsIsMarkedOnceSheIsNoLongerNeeded(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for kind, note := range notesWithoutFacts {
 		for cause, end := range map[string]func(*chasing, string){"removal": (*chasing).dismissRosa, "deletion": (*chasing).deleteWedding} {
 			t.Run(kind+" and "+cause, func(t *testing.T) {
@@ -114,6 +117,8 @@ func TestNoteWithoutFactsLeavesWithWhateverElseHasWaited(t *testing.T) {
 
 func TestNoteWithoutFactsIsNotMarkedIfSheReturns(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for kind, note := range notesWithoutFacts {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()

@@ -91,6 +91,8 @@ func (n *node) wantEndings(want map[string]int) {
 
 func TestPendingDeliveriesFollowTheConfiguration(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	const pattern = "supplier:dashboard:42:*"
 	giveTo77 := func(in *event.Integration) { in.Owner["supplierId"] = "77" }
 	for name, c := range map[string]struct {
@@ -229,6 +231,7 @@ func (n *node) enqueueRouted(d *event.Delivery) {
 
 func TestABuiltDigestLeavesOutWhatIsNoLongerRouted(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
 	n.setPaused(true, "wa")
 	for i, eventType := range []string{"a", "b", "a"} {

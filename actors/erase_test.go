@@ -32,7 +32,7 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	for i := range each {
 		for _, couple := range []string{"c1", "c2"} {
 			n.append("studio", "a", fmt.Sprintf("%s-%d", couple, i),
-				fmt.Sprintf(`{"coupleId":%q,"ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"%s/%d"}`, couple, couple, i))
+				fmt.Sprintf(testkit.NextYear(`{"coupleId":%q,"ceremonyTime":"YYYY-06-12T16:00:00+02:00","notes":"%s/%d"}`), couple, couple, i))
 		}
 		// Deliveries that arrive while the breaker is open are parked.
 		n.health("studio", func(h event.Health) bool { return h.State == event.Open })
@@ -41,7 +41,7 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	n.letters(1)
 	n.health("studio", func(h event.Health) bool { return h.State == event.Open && h.Parked >= 2*each-5 })
 
-	want := eraser.Erased{Events: each + 1, Deliveries: each, DeadLetters: 1}
+	want := eraser.Erased{Events: each + 2, Deliveries: each, DeadLetters: 1} // the couple's channel has the date too
 	testkit.Eventually(t, "all events to be routed, and their deliveries to be stored", func() (any, bool) {
 		status, err := n.journal.Status(t.Context())
 		if err != nil {
@@ -67,7 +67,7 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	n.health("studio", func(h event.Health) bool { return h.InFlight == 0 }) // an erasure does not cancel a call
 	before := len(s.receipts())
 	s.answers(always(http.StatusOK))
-	n.append("studio", "a", "c1-new", `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"c1/new"}`) // an erased couple can publish again
+	n.append("studio", "a", "c1-new", testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-06-12T16:00:00+02:00","notes":"c1/new"}`)) // an erased couple can publish again
 	var taken []string
 	for _, r := range s.wait(t, each+1) {
 		taken = append(taken, r.note)
@@ -130,11 +130,13 @@ func (n *node) erasesRecords(each int) {
 			n.t.Fatal(err)
 		}
 	}
-	want := eraser.Erased{Events: 1, Records: theirs + 1} // the new event; the deliveries' records and the receipt
+	// The events are the new one and its copy on the couple's channel. The records are the deliveries' and the receipt.
+	want := eraser.Erased{Events: 2, Records: theirs + 1}
 	what := erasure.Erase{Wedding: "c1", Records: true, Only: true}
-	if _, left, err := n.Erase(n.t.Context(), what); left != want || err != nil {
-		n.t.Fatalf("looked for: %+v, %v; want %+v", left, err, want)
-	}
+	testkit.Eventually(n.t, fmt.Sprintf("a search to find %+v", want), func() (any, bool) {
+		_, left, err := n.Erase(n.t.Context(), what)
+		return []any{left, err}, left == want && err == nil
+	})
 	what.Only = false
 	if removed, left, err := n.Erase(n.t.Context(), what); removed != want || left.Sum() != 0 || err != nil {
 		n.t.Fatalf("erased %+v, left %+v, %v; want %+v", removed, left, err, want)

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // The node that has the deliveries in memory learns of the erasures from another node.
@@ -25,7 +26,7 @@ func TestClusterErasureKeepsToItsAgency(t *testing.T) {
 	agencies := []string{"iris", "lily", "rose"}
 	publish := func(agency, id, note string) {
 		first.append(event.AgencyID(agency, "1"), "a", id,
-			fmt.Sprintf(`{"coupleId":%q,"ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"%s %s"}`, event.AgencyID(agency, "c1"), agency, note))
+			fmt.Sprintf(testkit.NextYear(`{"coupleId":%q,"ceremonyTime":"YYYY-06-12T16:00:00+02:00","notes":"%s %s"}`), event.AgencyID(agency, "c1"), agency, note))
 	}
 	s.answers(always(http.StatusServiceUnavailable))
 	for _, agency := range agencies {
@@ -49,11 +50,12 @@ func TestClusterErasureKeepsToItsAgency(t *testing.T) {
 		publish(agency, "after", "later")
 	}
 	var notes []string
-	for _, r := range s.wait(t, 4) {
+	for _, r := range s.wait(t, 5) {
 		notes = append(notes, r.note)
 	}
 	slices.Sort(notes)
-	if !slices.Equal(notes, []string{"iris later", "lily ida@flowers.test", "lily later", "rose later"}) {
+	// The request without a note repeats the change that rose's erased event had.
+	if !slices.Equal(notes, []string{"", "iris later", "lily ida@flowers.test", "lily later", "rose later"}) {
 		t.Errorf("the vendor has got %q", notes)
 	}
 }

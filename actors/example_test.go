@@ -126,7 +126,7 @@ func ExampleSystem_Deliver() {
 	fmt.Println(<-got)
 	// Output:
 	// studiocloud is to get evt-1
-	// {"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill"}
+	// {"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill","status":"planned","wedding_id":"c1"}
 }
 
 // A delivery that the vendor rejects permanently becomes a dead letter. Fix the cause, then replay it.

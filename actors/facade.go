@@ -16,7 +16,6 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // Erase removes a couple's or a person's data from the log: the events that mention them, the pending deliveries
@@ -66,7 +65,7 @@ func (s *System) TellOutages(ctx context.Context) error {
 // on several channels has a copy on each. The search starts with the newest events. It returns logops.ErrTooFar if ctx
 // ends first, and journal.ErrNotFound if there is no such event.
 func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Event, error) {
-	return logops.FindEvent(ctx, s.cfg.Journal, id, pattern)
+	return logops.FindEvent(ctx, s.cfg.Journal.Log, id, pattern)
 }
 
 // Replay requeues a dead letter under its original delivery ID. The delivery goes through its usual lane, circuit
@@ -210,12 +209,8 @@ func (s *System) HandleSignal(ctx context.Context, integration string, signal *c
 	return s.replies.Handle(ctx, integration, signal)
 }
 
-// KeepWebhook stores an incoming webhook as a dead letter, within its owner's share. It fails while a node runs that would take the
-// letter for a failed delivery.
+// KeepWebhook stores an incoming webhook as a dead letter, within its owner's share.
 func (s *System) KeepWebhook(ctx context.Context, l *event.DeadLetter) error {
-	if err := s.cfg.Registry.Upgrade().Require(upgrade.After475938d1, "keeping a webhook"); err != nil {
-		return err
-	}
 	return s.shares.AddDeadLetter(ctx, l)
 }
 

@@ -22,6 +22,7 @@ import (
 func TestFullWorkQueueDrains(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	n, s := startSmall(t, 100_000, withoutShares, func(c *actors.Config) { c.Buffer = 4 }), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusServiceUnavailable))
@@ -50,9 +51,10 @@ func (n *node) full(stream string) {
 func TestLogFullOfHeldDeliveriesDrains(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	clock := &wall{}
 	clock.set(t, "2027-06-13T06:59:58+02:00")
-	n := startAs(t, node{now: clock.now, workBytes: 100_000}, withoutShares)
+	n := startAs(t, node{wall: clock, workBytes: 100_000}, withoutShares)
 	s := newSink(t)
 	n.connect("studio", s)
 	if _, err := n.registry.PutMapping(t.Context(), event.Mapping{
@@ -100,6 +102,7 @@ func TestHealthNamesAFullLog(t *testing.T) {
 func TestFullRecordStreamDoesNotBlockDeliveries(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	n, s := startAs(t, node{records: 256 << 10, now: time.Now}), newSink(t)
 	n.connect("studio", s)
 	const lanes = 50

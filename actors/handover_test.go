@@ -56,6 +56,7 @@ func slowHandover(t *testing.T, leaseTTL time.Duration) (c *nodes, slow *sink, a
 
 func TestSlowCallDelaysNoOtherVendorAndIsNotRepeated(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for name, owner := range map[string]int{"the shard stays": 1, "the shard returns": 0} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

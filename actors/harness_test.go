@@ -113,6 +113,7 @@ type node struct {
 	leaseTTL     time.Duration // 0 for the default
 	now          func() time.Time
 	clock        *clock.Clock // if it is set, it replaces now
+	wall         *wall        // likewise, but timers run in real time
 	cluster      *nodes       // nil for a single node
 
 	registryNow func() time.Time // dates the end of a pause; nil is the real time
@@ -154,6 +155,8 @@ func (n *node) boot(options ...func(*actors.Config)) {
 	n.t.Helper()
 	if n.clock != nil {
 		n.now = n.clock.Now
+	} else if n.wall != nil {
+		n.now = n.wall.now
 	}
 	ctx := n.t.Context()
 	log := zerolog.New(zerolog.NewTestWriter(n.t)).Level(zerolog.WarnLevel)
@@ -258,12 +261,20 @@ func (n *node) connect(id string, s *sink, change ...func(*event.Integration)) {
 	}
 }
 
+// weddingDay returns the date of the wedding c1. The tests set their clocks to the days around it.
+func (n *node) weddingDay() string {
+	if n.clock != nil || n.wall != nil {
+		return "2027-06-12"
+	}
+	return testkit.NextYear("YYYY-06-12")
+}
+
 // publish appends count numbered events to one of the integration's lanes.
 func (n *node) publish(id, lane string, from, count int) {
 	n.t.Helper()
 	for i := from; i < from+count; i++ {
 		n.append(id, lane, fmt.Sprintf("%s-%s-%d", id, lane, i),
-			fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"%s/%d"}`, lane, i))
+			fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"%sT16:00:00+02:00","notes":"%s/%d"}`, n.weddingDay(), lane, i))
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/tree/integration"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Health returns the health of an integration, including its held deliveries and recent webhooks.
@@ -35,7 +35,7 @@ func (s *System) NotableHealths(ctx context.Context) []event.Health {
 
 // Late counts the pending deliveries on all nodes that have already missed the latency objective. It groups them
 // overall or by vendor, category or integration. For any other dimension the result is empty.
-func (s *System) Late(ctx context.Context, by analytics.Dimension) map[string]uint64 {
+func (s *System) Late(ctx context.Context, by model.Dimension) map[string]uint64 {
 	return s.health.Late(ctx, by)
 }
 

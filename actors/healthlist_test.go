@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -77,7 +77,7 @@ func TestHealthListsFetchOnlyWhatTheyNeed(t *testing.T) {
 		for name, list := range map[string]func() bool{
 			"a page":    page,
 			"incidents": func() bool { return slices.ContainsFunc(asker.NotableHealths(t.Context()), isDown) },
-			"late":      func() bool { return asker.Late(t.Context(), analytics.ByIntegration)["i0"] == 0 },
+			"late":      func() bool { return asker.Late(t.Context(), model.ByIntegration)["i0"] == 0 },
 		} {
 			// An actor that is slow to reply is reported as unknown, so the count is exact only on a quiet machine.
 			testkit.Eventually(t, fmt.Sprintf("%s to fetch 2 of %d reports", name, size+1), func() (int64, bool) {

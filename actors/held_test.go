@@ -19,6 +19,7 @@ import (
 func TestChangedRulesKeepTheOrder(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	const one = couple + " A: c1\nRoom: "
 	apart := []string{one + "0", one + "1", one + "2"}
 	together := []string{couple + " 2 updates: c1\nA: Room: 0\nA: Room: 1", one + "2"}
@@ -115,6 +116,7 @@ func gauge(t *testing.T, metrics *prometheus.Registry, name, vendor string) floa
 func TestOversizedDigestIsSplit(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	const count = scheduled.DigestSize + 2
 	n := startAt(t, "2027-06-13T12:00:00+02:00")
 	sim := n.textCouple(event.Target{Digest: every(time.Second)})

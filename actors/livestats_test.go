@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -38,7 +38,7 @@ func TestClusterLiveStatistics(t *testing.T) {
 	for i := range lost {
 		first.publish(fmt.Sprint("i", i), "x", 1, 1)
 	}
-	q := live.Query{By: analytics.ByOverall, Last: 60}
+	q := live.Query{By: model.ByOverall, Last: 60}
 	testkit.Eventually(t, "both nodes to count all deliveries", func() ([]any, bool) {
 		r, silent := first.Live(t.Context(), q)
 		return []any{r, silent}, len(silent) == 0 && len(r.Rows) == 1 && r.Rows[0].Minutes[0].Total == many+lost
@@ -48,13 +48,13 @@ func TestClusterLiveStatistics(t *testing.T) {
 	if want := (live.Counts{Total: many + lost, Delivered: many, Dead: lost, InTime: many, Attempts: many + lost, Failed: lost}); sum.Counts != want || sum.Quantiles(50)[0] <= 0 {
 		t.Errorf("together: %+v", sum)
 	}
-	for _, q := range []live.Query{{By: analytics.ByVendor, Last: 60, Series: true}, {By: analytics.ByIntegration, Last: 60}, {By: analytics.ByIntegration, Last: 60, Key: "i7"}} {
+	for _, q := range []live.Query{{By: model.ByVendor, Last: 60, Series: true}, {By: model.ByIntegration, Last: 60}, {By: model.ByIntegration, Last: 60, Key: "i7"}} {
 		one, _ := first.Live(t.Context(), q)
 		other, _ := second.Live(t.Context(), q)
 		if !reflect.DeepEqual(one.Rows, other.Rows) {
 			t.Errorf("%+v: n1 tells %+v, n2 %+v", q, one.Rows, other.Rows)
 		}
-		if want := map[analytics.Dimension]int{analytics.ByVendor: 1, analytics.ByIntegration: many}[q.By]; len(one.Rows) != want && q.Key == "" {
+		if want := map[model.Dimension]int{model.ByVendor: 1, model.ByIntegration: many}[q.By]; len(one.Rows) != want && q.Key == "" {
 			t.Errorf("%+v: %d rows", q, len(one.Rows))
 		}
 	}
@@ -93,7 +93,7 @@ func (n *node) inTime(vendor string) float64 {
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
 			for _, b := range m.GetHistogram().GetBucket() {
-				if f.GetName() == "wedsync_delivery_seconds" && m.GetLabel()[0].GetValue() == vendor && b.GetUpperBound() == analytics.LatencyLimit.Seconds() {
+				if f.GetName() == "wedsync_delivery_seconds" && m.GetLabel()[0].GetValue() == vendor && b.GetUpperBound() == model.LatencyLimit.Seconds() {
 					return float64(b.GetCumulativeCount())
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // remap adds expressions to the mapping that connect created.
@@ -19,7 +20,7 @@ func (n *node) remap(when string, fields map[string]string) {
 	}
 }
 
-const ceremony = `"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"`
+var ceremony = testkit.NextYear(`"coupleId":"c1","ceremonyTime":"YYYY-06-12T16:00:00+02:00"`)
 
 func TestMappingConditionsAndFields(t *testing.T) {
 	t.Parallel()

@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -72,6 +72,7 @@ func TestWhatWaitedLeavesAsOneMessage(t *testing.T) {
 	f := asleep(t, messagesPerDay(1))
 	f.say("", startsAt(13)+`,"notes":"Bring boots"`)
 	f.announce(news{channel: lenaPlans, payload: aboutLena + `"guestCount":77,"notes":"Gate 4"`})
+	f.settle() // from now on, the wedding passes changes on to that channel too
 	last := f.announce(news{payload: aboutLena + startsAt(14)})
 	f.say("", startsAt(14)) // it changes nothing
 	f.held(4)
@@ -79,7 +80,7 @@ func TestWhatWaitedLeavesAsOneMessage(t *testing.T) {
 	f.wake()
 	f.shows(f.sent(2), "Ceremony: 14:00 (was 12:00)", "77", "Bring boots", "Gate 4")
 	f.hides(f.sent(2), "13:00")
-	if got := f.statusOf(last); got != "delivered digested" {
+	if got := f.statusOf(last); got != "delivered digested unaffected" {
 		t.Errorf("the last event's deliveries are %q", got)
 	}
 	f.converged("lena4", "Boathouse")
@@ -98,6 +99,7 @@ func TestTextThatDoesNotFitGetsItsOwnTrueMessage(t *testing.T) {
 
 func TestNoteOfAReversedCancellationIsNotCalledACancellation(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	f := newFlooded(t, beforeTheNight, event.Target{QuietHours: night})
 	const booking = aboutLena + `"bookingId":"b1","supplierId":"band"`
 	f.announce(news{kind: "booking.confirmed", payload: booking})
@@ -167,6 +169,7 @@ func TestMappingsFieldsSeeTheCurrentFacts(t *testing.T) {
 
 func TestEveryDeliveryThatAnOutageDelayedCountsAsLate(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	f := newFlooded(t, inMay, event.Target{}, func(cfg *actors.Config) { cfg.Retry.Waits = []time.Duration{time.Minute} })
 	f.account.failures.Store(1)
 	const changes = 20 // more than a wedding remembers
@@ -177,7 +180,7 @@ func TestEveryDeliveryThatAnOutageDelayedCountsAsLate(t *testing.T) {
 	f.shows(f.sent(2), "120")
 	late := 0
 	for _, r := range f.results(1 + changes) {
-		if r.Excluded() == "" && r.Result.FinishedAt.Sub(r.CountsFrom()) > analytics.LatencyLimit {
+		if r.Excluded() == "" && r.Result.FinishedAt.Sub(r.CountsFrom()) > model.LatencyLimit {
 			late++
 		}
 	}
@@ -217,6 +220,7 @@ func TestOnlyTheNotesOfADeletedWeddingAreSent(t *testing.T) {
 
 func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
 	c.advance(2 * time.Hour)
@@ -233,6 +237,7 @@ func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
 
 func TestRemovalTakesTheNotesThatWaitedWithIt(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
 	c.advance(2 * time.Hour)
@@ -275,6 +280,7 @@ func TestChangeThatIsRoutedAfterHerRemovalIsNotSent(t *testing.T) {
 
 func TestUpdateTakesAWaitingNoteAndItsBounceKeepsIt(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	c.restart(c.configure, func(cfg *actors.Config) { cfg.Retry.Waits = []time.Duration{time.Hour} })
 	c.mail.Faults().Add(vendors.Fault{Status: 451, Stage: "data"})
@@ -297,6 +303,7 @@ func TestUpdateTakesAWaitingNoteAndItsBounceKeepsIt(t *testing.T) {
 
 func TestNoteThatNoMappingRoutesAnyMoreIsADeadLetter(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	f := asleep(t)
 	plain := f.announce(news{payload: aboutLena + startsAt(13)})
 	f.say("", startsAt(14)+`,"notes":"Gate 4"`)
@@ -310,6 +317,7 @@ func TestNoteThatNoMappingRoutesAnyMoreIsADeadLetter(t *testing.T) {
 
 func TestHeldChangeWaitsForAnUnavailableWedding(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	var failures atomic.Int64
 	c.RewriteCommands(func(command keeper.Command) (keeper.Command, error) {
@@ -332,6 +340,7 @@ func TestHeldChangeWaitsForAnUnavailableWedding(t *testing.T) {
 
 func TestTemplateHidesNothingThatWaitedWithIt(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startAt(t, "2027-05-03T23:00:00+02:00")
 	sim := n.whatsapp(func(_ *event.Integration, settings map[string]any) {
 		settings["templates"] = json.RawMessage(`{

@@ -77,6 +77,7 @@ func (n *node) upset(random *rand.Rand, id string, s *sink) {
 func TestDirectKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()

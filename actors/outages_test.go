@@ -38,7 +38,7 @@ func TestOwnersAreNotifiedOfOutages(t *testing.T) {
 	clock := &wall{}
 	clock.set(t, "2027-06-12T20:00:00+02:00")
 	once := func(cfg *actors.Config) { cfg.Breaker.Threshold = 1 }
-	n := startAs(t, node{now: clock.now}, once)
+	n := startAs(t, node{wall: clock}, once)
 	mail, err := vendors.StartEmail(t.Context(), vendors.Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -147,7 +147,7 @@ func TestOutagesOfPausedSystems(t *testing.T) {
 	t.Parallel()
 	clock := &wall{}
 	clock.set(t, "2027-06-12T12:00:00+02:00")
-	n := startAs(t, node{now: clock.now})
+	n := startAs(t, node{wall: clock})
 	mail, err := vendors.StartEmail(t.Context(), vendors.Config{})
 	if err != nil {
 		t.Fatal(err)

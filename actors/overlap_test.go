@@ -39,7 +39,7 @@ func TestOnlyIdenticalWritesToARecordOverlap(t *testing.T) {
 	s, release := hangOnFirstLane(t, n)
 	n.publish("studio", "b", 0, 1)
 	s.wait(t, 1)
-	n.append("studio", "c", "later", `{"coupleId":"c1","ceremonyTime":"2027-06-12T17:00:00+02:00","notes":"c/0"}`)
+	n.append("studio", "c", "later", testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-06-12T17:00:00+02:00","notes":"c/0"}`))
 	n.awaitParked("studio", 2)
 	release()
 	if got := s.wait(t, 3); arrivalOf(got, "c/0") != 2 {

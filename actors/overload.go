@@ -20,11 +20,14 @@ type overload struct {
 func (s *System) wireOverload() {
 	s.routing = admission.NewRouting()
 	s.sending = admission.NewSending()
-	s.backlogs = &admission.BacklogMeter{Common: s.common, Unrouted: s.directory.Unrouted, SlotsFull: s.gate.Full, Routing: s.routing, Sending: s.sending}
 	s.publishers = admission.NewPublishers(admission.PublishersConfig{
-		Backlog: s.backlogs.Longest, ClassOf: s.ClassOf, Fanout: s.common.Registry.Fanout, Cores: runtime.GOMAXPROCS(0),
+		Backlog: func() admission.Backlog { return s.backlogs.Longest() },
+		ClassOf: s.ClassOf, Fanout: s.common.Registry.Fanout, Cores: runtime.GOMAXPROCS(0),
 	})
-	s.backlogs.Publishers = s.publishers
+	s.backlogs = &admission.BacklogMeter{
+		Common: s.common, Unrouted: s.directory.Unrouted, SlotsFull: s.gate.Full,
+		Routing: s.routing, Sending: s.sending, Publishers: s.publishers, Waits: admission.Waits{},
+	}
 	s.cfg.Metrics.MustRegister(s.backlogs)
 }
 

@@ -27,7 +27,7 @@ func TestFullLogDoesNotBlockHandover(t *testing.T) {
 	n.connect("studio", s, slowly)
 	answer := make(chan struct{})
 	s.answers(func(receipt) int { <-answer; return http.StatusServiceUnavailable })
-	n.append("studio", "l", "large", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12","schedule":[%q],"notes":"l/0"}`, strings.Repeat("x", room)))
+	n.append("studio", "l", "large", fmt.Sprintf(testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-06-12","schedule":[%q],"notes":"l/0"}`), strings.Repeat("x", room)))
 	n.awaitRetriedWrite()
 
 	n.placement.set("")
@@ -64,6 +64,7 @@ func TestClusterRecordsAreLeftToTheNextOwner(t *testing.T) {
 func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	n, s := startSmall(t, 100_000, withoutShares), newSink(t)
 	stays, lane := n.journal.ShardOf("studio"), "l"
 	for i := 0; n.journal.ShardOf("supplier:dashboard:studio:"+lane) == stays; i++ {

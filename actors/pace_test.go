@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // flooded is a node on which Lena gets texts about her wedding on 18 September, where the caterer and the band work.
@@ -132,6 +133,7 @@ func TestFloodLeavesTheBudgetToOthers(t *testing.T) {
 
 func TestSystemsGetEveryEventOfAFlood(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	f := newFlooded(t, inMay, event.Target{})
 	f.burst()
 	crm := f.desk(lenaUpdates)
@@ -144,6 +146,8 @@ func TestSystemsGetEveryEventOfAFlood(t *testing.T) {
 
 func TestOtherAuthorsPassAFlood(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	f := newFlooded(t, inMay, event.Target{})
 	f.burst()
 	for i := range 30 { // more than the wedding's history has
@@ -169,6 +173,8 @@ func TestOtherAuthorsPassAFlood(t *testing.T) {
 
 func TestFloodEndsOnTheCurrentValue(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for name, c := range map[string]struct {
 		steps []news // after Lena has got 17:00
 		held  uint64
@@ -216,6 +222,8 @@ func TestFloodEndsOnTheCurrentValue(t *testing.T) {
 
 func TestFloodInQuietHoursBecomesOneMessage(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	f := newFlooded(t, "2027-05-03T23:00:00+02:00", event.Target{QuietHours: night})
 	for i := range 12 {
 		f.say("caterer", startsAt(7+i))
@@ -229,6 +237,8 @@ func TestFloodInQuietHoursBecomesOneMessage(t *testing.T) {
 
 func TestFloodOnTheWeddingDayWaitsAMinuteAtMost(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	f := newFlooded(t, "2027-09-18T07:00:00+02:00", event.Target{})
 	f.burst()
 	for i := range 4 {
@@ -243,6 +253,7 @@ func TestFloodOnTheWeddingDayWaitsAMinuteAtMost(t *testing.T) {
 
 func TestProductAndUnpacedIntegrationsAreNotPaced(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	f := newFlooded(t, inMay, event.Target{})
 	for i := range 9 {
 		f.say("", startsAt(13+i))
@@ -257,6 +268,8 @@ func TestProductAndUnpacedIntegrationsAreNotPaced(t *testing.T) {
 
 func TestASuppliersEventsArePacedWithoutAWedding(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	caterer := map[string]string{"supplierId": "caterer"}
 	for name, from := range map[string]event.Event{
 		"webhook":   {Channel: "office:news", Source: event.WebhookSource + "ovens"},

@@ -15,6 +15,7 @@ import (
 // If the log's acknowledgement of a stored delivery is lost, the write is retried and the delivery is sent only once.
 func TestParkingWithLostAckDeliversOnce(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newNodes(t)
 	c.owners("n1")
 	const hold = 4

@@ -118,6 +118,7 @@ func TestPersonIsExportedAndErasedWithNameAnswerAndLink(t *testing.T) {
 
 func TestSupplierGetsWorkingLinksAfterAnErasure(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c, _ := declined(t)
 	c.eraseAll(erasure.Erase{Person: floristMail})
 	c.change("c1", "16:00")
@@ -128,6 +129,7 @@ func TestSupplierGetsWorkingLinksAfterAnErasure(t *testing.T) {
 
 func TestErasingOneColleagueKeepsTheOthersAnswerAndLink(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	const colleague = "tom@florist.test"
 	c, _ := declined(t)
 	c.simulated("tom", c.mail, func(in *event.Integration, s map[string]any) {
@@ -169,6 +171,8 @@ func TestCouplesExportHasNoCommentsLinksOrOtherCouples(t *testing.T) {
 
 func TestErasureTellsWeddingFromCoupleWithTheSameNumber(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	weddings := []struct{ channel, ids, place string }{
 		{"wedding:updates:8", `"weddingId":8,"coupleId":5`, "Barn"},
 		{"couple:updates:8", `"weddingId":3,"coupleId":8`, "Loft"},
@@ -203,6 +207,7 @@ func TestErasureTellsWeddingFromCoupleWithTheSameNumber(t *testing.T) {
 
 func TestScrubCoversSecondWeddingsAndConflicts(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	w := &wedding.Wedding{ID: "9", WeddingID: "9", CoupleIDs: []string{"8"}, Strict: true, Notices: []messaging.Notice{
 		{Conflict: &facts.Conflict{Fact: "place", OtherValue: "ask ines@flowers.example"}},
 		{Conflict: &facts.Conflict{Fact: "place", OtherValue: "Barn"}},

@@ -7,9 +7,6 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// ReasonHeld is the reason of a preview whose delivery would wait for quiet hours or a digest.
-const ReasonHeld = routing.ReasonScheduled
-
 // Preview returns the delivery that the event would produce for an integration; see [routing.Router.Preview].
 func (s *System) Preview(ev *event.Event, id string) (routing.Preview, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.cfg.Timeout)

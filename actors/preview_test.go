@@ -54,7 +54,7 @@ func TestPreviewIsWhatIsSent(t *testing.T) {
 	now := time.Now().UTC().Truncate(time.Second)
 	ev := &event.Event{
 		V: 1, ID: "e1", Channel: "couple:updates:7", Type: "timeline.updated", OccurredAt: now, AcceptedAt: now, Source: "api",
-		Payload: json.RawMessage(`{` + ceremony + `,"venue":"Old Mill","weddingDate":"2027-06-12"}`),
+		Payload: json.RawMessage(`{` + ceremony + testkit.NextYear(`,"venue":"Old Mill","weddingDate":"YYYY-06-12"}`)),
 	}
 	previews := map[string]routing.Preview{}
 	for _, v := range set.All() {

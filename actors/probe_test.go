@@ -51,10 +51,11 @@ func TestFailingProbeShowsAndHarmsNothing(t *testing.T) {
 // is not mistaken for an outage.
 func TestFailedProbeIsNotAnOutage(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	once := func(c *actors.Config) { c.ProbeEvery, c.Breaker.Threshold = time.Hour, 1 }
 	clock := &wall{} // frozen, because ten failed attempts would keep the integration degraded
 	clock.at.Store(time.Now().UnixNano())
-	n := startAs(t, node{now: clock.now}, once)
+	n := startAs(t, node{wall: clock}, once)
 	sim := n.whatsapp(asItIs)
 	mend := sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	n.health("wa", func(h event.Health) bool { return h.LastProbe != nil && !h.LastProbe.OK })
@@ -77,6 +78,7 @@ func TestFailedProbeIsNotAnOutage(t *testing.T) {
 
 func TestProbeThatBeganBeforeARecoveryIsIgnored(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t, func(c *actors.Config) { c.ProbeEvery = time.Hour })
 	var asked atomic.Bool
 	sim := n.whatsapp(asItIs)
@@ -115,6 +117,7 @@ func TestHealthIsProbedWhenFirstAskedFor(t *testing.T) {
 
 func TestConfigChangeDiscardsProbeResult(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t, probing)
 	n.whatsapp(asItIs)
 	right := n.health("wa", func(h event.Health) bool { return h.LastProbe != nil && h.LastProbe.OK })
@@ -129,6 +132,7 @@ func TestConfigChangeDiscardsProbeResult(t *testing.T) {
 
 func TestHangingProbeDoesNotBlockHandover(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t, probing)
 	asked := make(chan struct{}, 1000)
 	sim := n.whatsapp(asItIs)

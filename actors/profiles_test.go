@@ -42,7 +42,7 @@ func (n *node) studio() *vendors.StudioCloud {
 }
 
 func profile(i int) event.Profile {
-	return event.Profile{ClientID: fmt.Sprintf("c.%d", i), Name: fmt.Sprintf("Couple %d", i), Email: fmt.Sprintf("c%d@example.com", i), WeddingDate: "2027-06-12"}
+	return event.Profile{ClientID: fmt.Sprintf("c.%d", i), Name: fmt.Sprintf("Couple %d", i), Email: fmt.Sprintf("c%d@example.com", i), WeddingDate: testkit.NextYear("YYYY-06-12")}
 }
 
 func clients(from, to int) (all []event.Profile) {
@@ -180,6 +180,7 @@ func TestSyncsOfOneClientKeepTheirOrder(t *testing.T) {
 // after a failed attempt, which may have reached the vendor.
 func TestSyncWithASilentVendor(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, s := start(t), newSink(t)
 	n.connect("crm", s)
 	s.answers(always(http.StatusNoContent))
@@ -360,6 +361,7 @@ func TestErasedClientIsForgotten(t *testing.T) {
 // A client who is erased while their sync is being accepted is neither sent nor stored.
 func TestClientErasedDuringSync(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	var back atomic.Int64 // sets the clock back to before the erasure
 	n := start(t, func(c *actors.Config) {
 		c.Now = func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }

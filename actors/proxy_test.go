@@ -28,6 +28,9 @@ func TestProxyOutageCostsNoDeliveryAndBlamesNoVendor(t *testing.T) {
 	crm := newSink(t)
 	n.connect("crm", crm)
 	n.whatsapp(func(*event.Integration, map[string]any) {}) // it needs no delivery to be probed
+	if err := n.registry.DeleteMapping(t.Context(), "wa"); err != nil {
+		t.Fatal(err)
+	}
 	n.Health(t.Context(), "wa")
 	n.publish("crm", "a", 0, 3)
 	n.advance(10 * time.Minute)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -91,6 +92,7 @@ func TestParkLimitExcludesQuietHours(t *testing.T) {
 // A vendor that recovers in quiet hours receives only critical deliveries. Unsent deliveries do not close its breaker.
 func TestQuietHoursApplyAfterOutage(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, clock, sim := ruled(t, "2027-06-12T21:59:59+02:00", event.Target{QuietHours: night, Critical: []string{"c"}})
 	n.restart(func(cfg *actors.Config) { cfg.Breaker.Threshold = 1 })
 	sim.Faults().Add(vendors.Fault{Status: 503})

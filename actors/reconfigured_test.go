@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const (
@@ -75,6 +76,8 @@ func (c *chasing) wantFloristsChanged(before map[string]string) {
 
 func TestChangeWhileTheNodeIsDownReachesItsWeddings(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for name, change := range map[string]func(*chasing){
 		"a mapping": func(c *chasing) { c.route("mail", "supplier:elsewhere", event.Target{}) },
 		"an integration": func(c *chasing) {
@@ -120,6 +123,7 @@ func TestChangeBeforeACrashReachesItsWeddings(t *testing.T) {
 
 func TestSuppressionBeforeACrashReachesItsWeddings(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c, ids := newCompared(t)
 	c.restartAfter(c.mapFlorist)
 	before := c.notedConfiguration()
@@ -134,6 +138,7 @@ func TestSuppressionBeforeACrashReachesItsWeddings(t *testing.T) {
 // A node that lags behind the configuration can store a wedding with outdated ways after the others have compared it.
 func TestStartComparesAWeddingThatHasChanged(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c, ids := newCompared(t)
 	before := c.notedConfiguration()
 	stale := *c.Weddings().Lookup(ids[0])
@@ -149,6 +154,7 @@ func TestStartComparesAWeddingThatHasChanged(t *testing.T) {
 // An agency's contact gets a wedding's channel only while that wedding is the agency's, also if another wedding lists the channel.
 func TestStartComparesAWeddingWhoseChannelHasMovedToAnAgency(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	c.check(c.registry.Settings.Change(t.Context(), "iris", func(*registry.Stored) error { return nil }))
 	owner := facts.Owner{"supplierId": event.AgencyID("iris", "1")}

@@ -16,6 +16,8 @@ import (
 // expires during the pause is excluded from the SLO. An automatic pause has neither effect.
 func TestPauseInTheRecords(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for name, c := range map[string]struct {
 		by      string
 		expires bool

@@ -270,6 +270,7 @@ func TestFailuresLeadToTheNextMethodImmediately(t *testing.T) {
 
 func TestReminderBudgetSpansWeddings(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{PerDay: 1})
 	for i, id := range []string{"c1", "c2"} {
 		c.change(id, "15:00")
@@ -289,6 +290,7 @@ func TestReminderBudgetSpansWeddings(t *testing.T) {
 
 func TestReplayedReminderHasCurrentFacts(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	c.change("c1", "15:00")
 	c.mailed(1)
@@ -318,6 +320,7 @@ func TestReplayedReminderHasCurrentFacts(t *testing.T) {
 
 func TestTurningRemindersOnPlansUpcomingWeddings(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	c.change("c1", "15:00")
 	c.florist("c1", func(r messaging.Row) bool { return r.State == tracking.Delivered && r.NextReminder.IsZero() })

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/erasure"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -160,22 +159,6 @@ func TestClusterHealthReportsArePaged(t *testing.T) {
 	}
 	testkit.EventuallyEqual(t, "the second node to load all integrations", many, func() int { return len(second.registry.Integrations()) })
 	second.awaitHealths("the reports of all actors", func(h event.Health) bool { return h.State != event.Idle && h.State != event.Unknown })
-}
-
-func TestGivingUpOnANodeOfAnEarlierRelease(t *testing.T) {
-	t.Parallel()
-	c := newNodes(t)
-	c.owners("old")
-	unsupported := func(context.Context, string, []byte) ([]byte, error) { return nil, peers.ErrUnsupported }
-	x := &exchange{handlers: map[string]peers.Handler{"old actors.integration": unsupported}}
-	n := c.join("n1", func(cfg *actors.Config) { cfg.Peers = end{x, "n1"} })
-	in := event.Integration{ID: "studio", Vendor: "studiocloud", Settings: json.RawMessage(fmt.Sprintf(`{"url":%q}`, newSink(t).URL))}
-	if _, err := n.registry.Put(t.Context(), in); err != nil {
-		t.Fatal(err)
-	}
-	if err := n.GiveUp(t.Context(), "studio", "d1"); !errors.Is(err, delivery.ErrCannotGiveUp) {
-		t.Errorf("got %v, want ErrCannotGiveUp", err)
-	}
 }
 
 // Unknown or malformed requests from a node of another release are rejected.

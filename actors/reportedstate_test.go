@@ -128,6 +128,7 @@ func TestEachChangeOfAParticipantIsReported(t *testing.T) {
 // Nothing is stored or published until a mapping asks, and that mapping then gets the current states.
 func TestReportingBeginsAndEndsWithItsMapping(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	c.bookRosa("c1")
 	c.change("c1", "15:00")
@@ -154,6 +155,7 @@ func TestReportingBeginsAndEndsWithItsMapping(t *testing.T) {
 
 func TestErasedSupplierLeavesTheReportedStates(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c, _ := declined(t)
 	asking := c.connectProduct(t, "asking", event.ParticipantChanged)
 	c.advance(time.Minute)
@@ -165,6 +167,7 @@ func TestErasedSupplierLeavesTheReportedStates(t *testing.T) {
 
 func TestSupplierWithACancelledBookingIsNotChased(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasingAt(t, "2027-06-08T10:00:00+02:00", messaging.Reminders{Enabled: true})
 	booking := func(kind string) {
 		c.advance(time.Second)

@@ -25,6 +25,7 @@ func (n *node) bookWeddings(id string, count int) {
 func TestResendStopsAtTheOwnersShare(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Variant(t)
 	n, s := startSmall(t, smallPart), newSink(t)
 	n.connect("studio", s, pausedByAdmin)
 	const weddings = 90

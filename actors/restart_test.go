@@ -33,6 +33,7 @@ func TestRestartResumesPendingDeliveries(t *testing.T) {
 // those parked after that.
 func TestRestartKeepsOrderOfMemoryAndPark(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	hold := func(c *actors.Config) { c.Buffer = 8 }
 	n, s := start(t, hold), newSink(t)
 	n.connect("studio", s)
@@ -65,6 +66,7 @@ func TestRestartKeepsOrderOfMemoryAndPark(t *testing.T) {
 // be merged in the order that they had in the queue.
 func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	hold := func(c *actors.Config) { c.Buffer = 2 }
 	n, s := start(t, hold), newSink(t)
 	n.connect("studio", s)
@@ -100,6 +102,7 @@ func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 
 func TestGracefulStopSendsNoDuplicates(t *testing.T) { //nolint:paralleltest // A handover may repeat what it cannot store within 5 s.
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
 	const rounds, lanes = 5, 40
@@ -122,6 +125,7 @@ func TestGracefulStopSendsNoDuplicates(t *testing.T) { //nolint:paralleltest // 
 func TestRestartKeepsTheOrderOfMoreThanOnePage(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	hold := func(cfg *actors.Config) { cfg.Buffer = 2 }
 	n, _, sim := ruled(t, "2027-06-12T12:00:00+02:00", event.Target{}, func(in *event.Integration) {
 		in.Limits.PerRecipient, in.Limits.RecipientBurst = event.Duration(time.Hour), 1
@@ -163,6 +167,7 @@ func TestRestartKeepsTheOrderOfMoreThanOnePage(t *testing.T) {
 // After a restart, a vendor that was down is reported as down before any call has finished.
 func TestRestartRemembersOpenBreaker(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusBadGateway))
@@ -188,7 +193,7 @@ func TestSilentVendorHasUnknownHealth(t *testing.T) {
 	t.Parallel()
 	clock := &wall{}
 	clock.set(t, "2027-06-13T12:00:00Z")
-	n, s := startAs(t, node{now: clock.now}), newSink(t)
+	n, s := startAs(t, node{wall: clock}), newSink(t)
 	n.connect("studio", s)
 	release := make(chan struct{})
 	s.answers(func(receipt) int { <-release; return http.StatusOK })

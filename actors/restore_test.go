@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
@@ -49,6 +50,8 @@ func (c *chasing) unreviewed() (ids []string) {
 
 func TestRemindersResumeAfterAReview(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{Enabled: true})
 	for _, id := range []string{"k1", "k2"} {
 		c.change(id, "15:00")
@@ -71,6 +74,8 @@ func TestRemindersResumeAfterAReview(t *testing.T) {
 
 	reviewed, err := c.Weddings().Review(t.Context(), "k2")
 	c.check(err)
+	c.settle()
+	c.advance(2 * time.Second) // the repeated facts wait for those of her other weddings
 	c.elapse("k2", 0)
 	c.florist("k2", reminded(1))
 	if got := fmt.Sprint(c.unreviewed()); !reviewed || got != "[k1]" || len(c.history(event.RemindersChannel+"k1")) > 0 {
@@ -83,12 +88,15 @@ func TestRemindersResumeAfterAReview(t *testing.T) {
 			t.Errorf("reviewed %d weddings, want %d: %v", n, want, err)
 		}
 	}
+	c.settle()
+	c.advance(2 * time.Second)
 	c.elapse("k1", 0)
 	c.florist("k1", reminded(1))
 }
 
 func TestReminderInABackupIsNotSent(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	c.change("k1", "15:00")
 	c.florist("k1", func(r messaging.Row) bool { return r.State == tracking.Delivered })
@@ -182,6 +190,8 @@ func TestAnAccountCountsItsAddressesUnreviewedDeliveries(t *testing.T) {
 // A backup copies the weddings after the work queue.
 func TestMessagesThatABackupLacksFollowTheReview(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for want, cause := range map[string]func(*chasing){
 		"16:00":            func(c *chasing) { c.change("k1", "16:00") },
 		"no longer needed": func(c *chasing) { c.check(c.Weddings().Dismiss(c.t.Context(), "k1", "1", new(true))) },
@@ -214,6 +224,8 @@ func TestMessagesThatABackupLacksFollowTheReview(t *testing.T) {
 
 func TestWebhookEndsOnACancellationThatPassedTheReview(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	publishing := func(eventType, fields string) func(*chasing) {
 		return func(c *chasing) {
 			c.advance(time.Second)
@@ -272,4 +284,36 @@ func TestWebhookEndsOnACancellationThatPassedTheReview(t *testing.T) {
 			expect("timeline.updated " + test.before + " 80 90" + test.last)
 		})
 	}
+}
+
+func TestTheReviewSendsEverybodyTheFactsAgain(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, messaging.Reminders{})
+	hook, ids := c.desk("supplier:dashboard:{supplierId}"), []string{"k1", "k2"}
+	for _, id := range ids {
+		c.state("supplier:dashboard:1", "timeline.updated", `"coupleId":"`+id+`","ceremonyTime":"2027-06-12T15:00:00+02:00","venue":"Mill"`)
+	}
+	_, token := c.mailed(1)
+	c.answer(token, answers.Answer{Via: "link"})
+	c.restore()
+	c.wantWaiting(0, 2)
+	for _, id := range ids {
+		c.wantRows(id, tracking.NotNotified)
+	}
+	c.change("k3", "11:00") // it is not from the backup
+	c.wantRows("k3", tracking.Delivered)
+
+	for range 2 {
+		_, err := c.Weddings().ReviewAll(t.Context())
+		c.check(err)
+		c.settle()
+		c.wantWaiting(0, 4)
+	}
+	text, _ := c.mailed(4)
+	if strings.Count(text, "Mill") < len(ids) || !strings.Contains(text, "15:00") || strings.Contains(text, "11:00") || strings.Contains(text, "New date") {
+		t.Errorf("the mail after the review is %s", text)
+	}
+	hook.wantAccepted("Mill", "Mill", "timeline.updated", "Mill", "Mill")
+	c.florist("k1", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
+	c.wantRows("k2", tracking.Delivered)
 }

@@ -3,7 +3,6 @@ package actors
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/analytics/alerts"
@@ -13,7 +12,7 @@ import (
 // KeepForReview makes the pending deliveries of a restored or salvaged log wait until their weddings are reviewed. Call it before any
 // System uses the log. It may be repeated, and does nothing if the log has no [layout.Gap].
 func KeepForReview(ctx context.Context, j *journal.Journal) error {
-	weddings := &keeper.Service{Common: &deps.Common{Journal: j}}
+	weddings := keeper.NewStore(j.Log)
 	if gaps, err := weddings.Gaps(ctx); len(gaps) == 0 {
 		return err
 	}

@@ -156,7 +156,7 @@ func ruled(t *testing.T, at string, rules event.Target, change ...func(*event.In
 	t.Helper()
 	clock := &wall{}
 	clock.set(t, at)
-	n := startAs(t, node{now: clock.now})
+	n := startAs(t, node{wall: clock})
 	sim := n.textCouple(rules, change...)
 	return n, clock, sim
 }
@@ -221,6 +221,7 @@ func TestQuietHoursHoldAndKeepOrder(t *testing.T) {
 // A delivery held overnight does not expire, because the park limit counts from the morning.
 func TestParkLimitCountsFromWhenItIsDue(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startAt(t, "2027-06-13T06:59:58+02:00")
 	sim := n.textCouple(event.Target{QuietHours: night}, func(in *event.Integration) {
 		in.Limits.ParkLimit = event.Duration(time.Second)
@@ -323,6 +324,7 @@ func (n *node) stored(t *testing.T, count uint64) {
 // An event that is routed again after a crash does not join a second digest.
 func TestRepeatedEventJoinsNoSecondDigest(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
 	n.tell("a", 0)
 	n.stored(t, 1)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // TellNow reaches each integration once, as soon as it accepts the event, except when paused or in quiet hours.
@@ -35,7 +36,7 @@ func TestTellNowBypassesTheLog(t *testing.T) {
 		return http.StatusOK
 	})
 	told := map[string]bool{}
-	ev := event.Event{ID: "e1", Channel: "ops", Type: "timeline.updated", OccurredAt: now, Source: event.SystemSource, Payload: json.RawMessage(`{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)}
+	ev := event.Event{ID: "e1", Channel: "ops", Type: "timeline.updated", OccurredAt: now, Source: event.SystemSource, Payload: json.RawMessage(testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-06-12T16:00:00+02:00"}`))}
 	if err := n.TellNow(t.Context(), ev, told); err == nil || !strings.Contains(err.Error(), "fails: ") || len(told) != 1 {
 		t.Errorf("at first %v are told, and it fails with %v", told, err)
 	}

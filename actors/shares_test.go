@@ -42,7 +42,7 @@ func (n *node) publishBulky(id, lane string, from, count int) {
 	n.t.Helper()
 	for i := from; i < from+count; i++ {
 		n.append(id, lane, fmt.Sprintf("%s-%s-%d", id, lane, i),
-			fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12","schedule":[%q],"notes":"%s/%d"}`, strings.Repeat("x", bulkyBytes), lane, i))
+			fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":%q,"schedule":[%q],"notes":"%s/%d"}`, n.weddingDay(), strings.Repeat("x", bulkyBytes), lane, i))
 	}
 }
 
@@ -92,13 +92,14 @@ func (n *node) evictions() (found []*event.Audit) {
 // An owner whose system takes nothing fills only its own share, whichever way its deliveries enter the work queue.
 func TestQueueShareLimitsOneOwner(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for _, how := range []string{"parked", "held", "direct"} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
 			testkit.Integration(t)
 			clock := &wall{}
 			clock.set(t, "2027-06-14T03:00:00+02:00") // the wedding is over everywhere, so quiet hours apply
-			n, hers, others := startAs(t, node{workBytes: smallPart, now: clock.now}), newSink(t), newSink(t)
+			n, hers, others := startAs(t, node{workBytes: smallPart, wall: clock}), newSink(t), newSink(t)
 			n.connect("other", others, func(in *event.Integration) { in.Owner = nil })
 			n.connect("band", others)
 			target := event.Target{Integration: "studio"}
@@ -183,6 +184,7 @@ func TestQueueShareAfterRestartAndDrain(t *testing.T) {
 func TestQueueShareIgnoresFinishedDeliveries(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Variant(t)
 	for _, direct := range []bool{true, false} {
 		n, s := startSmall(t, smallPart, func(c *actors.Config) { c.Direct = direct }), newSink(t)
 		n.connect("studio", s)
@@ -258,6 +260,7 @@ func TestAWebhookWithAnUnknownNameEvictsNothing(t *testing.T) {
 // Dead letters from before the limit are not purged, and discarding them makes room again.
 func TestDeadShareKeepsExistingDeadLetters(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, s := startAs(t, node{deadBytes: smallPart, now: time.Now}, withoutShares), newSink(t)
 	s.answers(always(http.StatusUnprocessableEntity))
 	n.connect("studio", s)

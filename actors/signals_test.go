@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/suppression"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -63,6 +64,7 @@ func TestOptOutOutlivesARestartAndLetsCodesPass(t *testing.T) {
 
 func TestAnOwnersMarksAreBounded(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	n.whatsapp(func(in *event.Integration, _ map[string]any) { in.Owner = map[string]string{"supplierId": "7"} })
 	for i := range 210 {

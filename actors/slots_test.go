@@ -49,6 +49,7 @@ func TestHangingOwnerHoldsOnlyItsShareOfSlots(t *testing.T) {
 
 func TestDefaultLimitsOnConcurrentCalls(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for name, c := range map[string]struct {
 		edit func(*event.Integration)
 		want int

@@ -18,7 +18,7 @@ import (
 func (n *node) publishNotes(notes ...string) {
 	n.t.Helper()
 	for _, note := range notes {
-		n.append("studio", "all", note, fmt.Sprintf(`{"coupleId":%q,"ceremonyTime":"2027-06-12T16:00:00+02:00","notes":%q}`, note[:1], note))
+		n.append("studio", "all", note, fmt.Sprintf(testkit.NextYear(`{"coupleId":%q,"ceremonyTime":"YYYY-06-12T16:00:00+02:00","notes":%q}`), note[:1], note))
 	}
 }
 
@@ -77,6 +77,7 @@ func TestOneBadEventDoesNotStopOtherWeddings(t *testing.T) {
 
 func TestBadEventIsFoundAfterAnotherKindOfFailure(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
 	s.answers(func(r receipt) int {

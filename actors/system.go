@@ -62,8 +62,12 @@ func New(cfg Config) (*System, error) {
 	return s, nil
 }
 
-// Start begins claiming and processing shards, and returns immediately. Use [System.Ready] to follow its progress.
+// Start begins claiming and processing shards, and does not wait for that. Use [System.Ready] to follow its progress.
+// The first start on the log of an earlier release converts its weddings before it returns.
 func (s *System) Start() {
+	if err := s.ConvertWeddings(s.workers.Context()); err != nil {
+		s.cfg.Logger.Warn().Err(err).Msg("cannot convert the weddings of an earlier release; retrying later")
+	}
 	s.cfg.Journal.Leases() // start watching leases before they are needed
 	if s.cfg.Peers != nil {
 		s.serve(s.cfg.Peers)

@@ -69,6 +69,7 @@ func TestIdleActorsAreStoppedAndComeBack(t *testing.T) {
 // A failure stays visible in the health report for a while, because the actor is not stopped immediately.
 func TestFailingIntegrationIsNotStoppedEarly(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	var ahead atomic.Int64
 	n := start(t, func(c *actors.Config) {
 		c.PassivateAfter, c.Now = 100*time.Millisecond, func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
@@ -194,7 +195,7 @@ func TestOneIDOnTwoChannelsIsTwoDeliveries(t *testing.T) {
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
 	for _, lane := range []string{"a", "b"} {
-		n.append("studio", lane, "one-id", `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"`+lane+`/0"}`)
+		n.append("studio", lane, "one-id", testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-06-12T16:00:00+02:00","notes":"`)+lane+`/0"}`)
 	}
 	got := s.wait(t, 2)
 	if got[0].id == got[1].id {

@@ -46,7 +46,7 @@ func TestRateLimitConcernsItsRecipientUntilSeveralMeetIt(t *testing.T) {
 			t.Parallel()
 			clock := &wall{}
 			clock.set(t, "2027-06-13T12:00:00Z")
-			n := startAs(t, node{now: clock.now})
+			n := startAs(t, node{wall: clock})
 			sim, err := test.start()
 			if err != nil {
 				t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-const dateChanged = `{"coupleId":"c1","coupleName":"Amélie & Jonas","venue":"Orangerie","ceremonyTime":"2027-09-05T15:30:00+02:00"}`
+var dateChanged = testkit.NextYear(`{"coupleId":"c1","coupleName":"Amélie & Jonas","venue":"Orangerie","ceremonyTime":"YYYY-09-05T15:30:00+02:00"}`)
 
 // whatsapp connects the WhatsApp simulator for every event on couple:**.
 func (n *node) whatsapp(change func(*event.Integration, map[string]any)) *vendors.WhatsApp {
@@ -83,7 +83,7 @@ func TestTemplateGoesInsteadOfTextOnceTheWindowIsClosed(t *testing.T) {
 	n := start(t)
 	sim := n.whatsapp(func(_ *event.Integration, s map[string]any) { s["mode"] = "text" })
 	sim.Faults().Add(vendors.Fault{Code: "131047", Times: 1})
-	n.dateChange("e1")
+	n.dateChangeOf("e1", "e1")
 	if err := sim.Wait(t.Context(), 1); err != nil {
 		t.Fatal(err)
 	}
@@ -109,6 +109,7 @@ func TestTemplateGoesInsteadOfTextOnceTheWindowIsClosed(t *testing.T) {
 
 func TestGeneralTemplateReplacesOneThatMetaRefuses(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for _, code := range []string{"132001", "132015", "132016", "131063"} {
 		t.Run(code, func(t *testing.T) {
 			t.Parallel()
@@ -124,6 +125,7 @@ func TestGeneralTemplateReplacesOneThatMetaRefuses(t *testing.T) {
 
 func TestPausedTemplateIsAwaitedIfTheGeneralOneIsNotApproved(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	now, advance := atNoon()
 	n := start(t, func(c *actors.Config) { c.Now = now })
 	sim := n.whatsapp(asItIs)
@@ -184,6 +186,7 @@ func TestPerRecipientRateLimit(t *testing.T) {
 
 func TestPerRecipientBurst(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	sim := n.whatsapp(func(in *event.Integration, _ map[string]any) {
 		in.Limits.PerRecipient, in.Limits.RecipientBurst = event.Duration(time.Hour), 3

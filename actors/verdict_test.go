@@ -73,6 +73,7 @@ func TestRetryAfterIsHonored(t *testing.T) {
 
 func TestOutageCostsNoDelivery(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for _, lanes := range []int{1, 8} {
 		t.Run(strconv.Itoa(lanes), func(t *testing.T) {
 			t.Parallel()
@@ -273,6 +274,7 @@ func TestParkLimitExpiresDeliveries(t *testing.T) {
 // An admin who fixes the problem does not have to wait for the next probe.
 func TestRefusedDeliveriesWaitUntilTheVendorTakesThem(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for name, mend := range map[string]func(n *node, s *sink) error{
 		"by itself": nil,
 		"resumed":   func(n *node, _ *sink) error { return n.registry.Resume(n.t.Context(), "studio") },
@@ -395,6 +397,7 @@ func TestUnsupportedTypesAreSkipped(t *testing.T) {
 // A failed attempt is recorded once, even if the log's acknowledgement is lost.
 func TestAttemptWithLostAckIsRecordedOnce(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newNodes(t)
 	c.owners("n1")
 	n, other, s := c.join("n1"), c.join("n2"), newSink(t)

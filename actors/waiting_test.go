@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/job"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -27,6 +28,8 @@ import (
 
 func TestRepeatedNoteComesLast(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for name, target := range map[string]event.Target{"quiet hours": {QuietHours: night}, "digest": {Digest: every(time.Hour)}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -43,6 +46,7 @@ func TestRepeatedNoteComesLast(t *testing.T) {
 
 func TestEarlyNoteLeavesWithManyLaterChanges(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	c.bookQuietly(1, event.Target{QuietHours: night})
 	c.advance(2 * time.Hour)
@@ -62,6 +66,7 @@ func TestEarlyNoteLeavesWithManyLaterChanges(t *testing.T) {
 
 func TestBatchIsSplitIfAWeddingMovesToAnAgency(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(2, event.Target{QuietHours: night})
 	c.settle()
@@ -73,6 +78,7 @@ func TestBatchIsSplitIfAWeddingMovesToAnAgency(t *testing.T) {
 
 func TestShardsStartOnlyAfterTheWeddingsAreLoaded(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for _, slow := range []string{"wedding-index", "unreachable-addresses"} {
 		t.Run(slow, func(t *testing.T) {
 			t.Parallel()
@@ -105,6 +111,8 @@ func TestShardsStartOnlyAfterTheWeddingsAreLoaded(t *testing.T) {
 
 func TestEndingQuietHoursReleasesAWeddingsOwnMessages(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for name, test := range map[string]struct {
 		cause func(*chasing, string)
 		want  string
@@ -136,6 +144,7 @@ func TestEndingQuietHoursReleasesAWeddingsOwnMessages(t *testing.T) {
 
 func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 	var failures atomic.Int64
 	c.RewriteCommands(func(command keeper.Command) (keeper.Command, error) {
@@ -160,6 +169,7 @@ func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
 
 func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for want, last := range map[string]string{"Barn": `"venue":"Barn"`, "Wedding details": `"cleared":["venue"]`} {
 		c := newChasingAt(t, beforeTheNight, messaging.Reminders{})
 		id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
@@ -183,6 +193,7 @@ func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 
 func TestBatchTakesAWaitingNote(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(2, event.Target{QuietHours: night})
 	c.advance(time.Minute)

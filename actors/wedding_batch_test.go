@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/mail"
 	"regexp"
 	"slices"
@@ -20,11 +21,18 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // edit changes the place of a wedding, as one of many changes. The wedding with number n is n days after 1 July.
 func (c *chasing) edit(n int, place string) string {
+	c.t.Helper()
+	return c.editAs(weddings.Edit{Combine: true}, n, place, nil)
+}
+
+// editAs is like edit, with the options in e and some further changes.
+func (c *chasing) editAs(e weddings.Edit, n int, place string, more facts.Changes) string {
 	c.t.Helper()
 	id, start := fmt.Sprint("s", n), time.Date(2027, 7, 1+n, 14, 0, 0, 0, time.UTC)
 	w, err := c.Weddings().Get(c.t.Context(), id)
@@ -33,14 +41,17 @@ func (c *chasing) edit(n int, place string) string {
 	}
 	c.check(err)
 	text := func(s string) json.RawMessage { return fmt.Appendf(nil, "%q", s) }
-	draft, err := c.Weddings().Draft(w, weddings.Edit{
-		ID: id, Combine: true,
-		Changes: facts.Changes{facts.Couple: text("Pair " + id), facts.Start: text(start.Format(time.RFC3339)), facts.Place: text(place)},
-		Prepare: func(channel, eventType string, payload json.RawMessage) (*event.Event, error) {
-			now := c.now().UTC()
-			return &event.Event{V: 1, ID: fmt.Sprint("e", now.UnixNano()), Channel: channel, Type: eventType, Payload: payload, OccurredAt: now, AcceptedAt: now, Source: "api"}, nil
-		},
-	})
+	e.ID = id
+	e.Changes = facts.Changes{facts.Couple: text("Pair " + id), facts.Start: text(start.Format(time.RFC3339)), facts.Place: text(place)}
+	maps.Copy(e.Changes, more)
+	e.Prepare = func(channel, eventType string, payload json.RawMessage) (*event.Event, error) {
+		now := c.now().UTC()
+		return &event.Event{
+			V: 1, ID: fmt.Sprint("e", now.UnixNano(), eventType), Channel: channel, Type: eventType, Payload: payload,
+			OccurredAt: now, AcceptedAt: now, Source: "api",
+		}, nil
+	}
+	draft, err := c.Weddings().Draft(w, e)
 	c.check(err)
 	_, err = c.Weddings().Publish(c.t.Context(), id, w.Version, draft)
 	c.check(err)
@@ -129,6 +140,8 @@ func (c *chasing) wantMails(n int) {
 
 func TestBatchForANewAddressIsSplitAndBouncesForEachWedding(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(27, event.Target{})
 	c.release(27, 2*time.Second)
@@ -147,6 +160,8 @@ func TestBatchForANewAddressIsSplitAndBouncesForEachWedding(t *testing.T) {
 
 func TestBatchWaitsForTheMorningAndLeavesOutWhatIsNoLongerNeeded(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	ids := c.bookQuietly(4, event.Target{QuietHours: night})
 	c.allIn(tracking.StatePending, ids)
@@ -173,6 +188,7 @@ func TestBatchDoesNotHoldANearWedding(t *testing.T) {
 
 func TestBatchOfImportedChangesCanBeReplayed(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	c.mail.Faults().Add(vendors.Fault{Status: 554, Stage: "data"})
 	ids := c.bookQuietly(3, event.Target{})
@@ -197,6 +213,7 @@ func TestBatchOfImportedChangesCanBeReplayed(t *testing.T) {
 
 func TestBatchFollowsACorrectedAddress(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	c := newChasing(t, messaging.Reminders{})
 	ids := c.book(3, false)
 	w, err := c.Weddings().Get(t.Context(), ids[1])
@@ -207,4 +224,39 @@ func TestBatchFollowsACorrectedAddress(t *testing.T) {
 		t.Errorf("the mail has the wrong recipient:\n%.600s", text)
 	}
 	c.wantMails(1)
+}
+
+func TestASingleChangeDoesNotWaitForABatch(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, messaging.Reminders{})
+	const weddingCount = 6
+	for n := range weddingCount { // the first two introductions leave quickly, and the others begin a long batch
+		id := c.edit(n, "Boathouse")
+		c.check(c.Weddings().SetParticipant(t.Context(), id, team.Participant{ID: "rosa", Owner: facts.Owner{"supplierId": "1"}, Notify: new(true)}))
+		c.settle()
+		c.advance(2 * time.Second)
+	}
+	sent := 2
+	if got := c.mail.Counts().Taken; got != sent {
+		t.Fatalf("the florist has %d mails, want %d", got, sent)
+	}
+	arrives := func(text string) {
+		t.Helper()
+		c.settle()
+		c.advance(3 * time.Second)
+		sent++
+		if got, _ := c.mailed(sent); !strings.Contains(got, text) || strings.Contains(got, "Pair s5") {
+			t.Errorf("mail %d should have only the change to %q:\n%s", sent, text, got)
+		}
+	}
+	c.state("couple:updates:s0", "timeline.updated", `"venue":"Orangery"`)
+	arrives("Orangery")
+	for n := range 3 { // the last of these weddings has its introduction in the batch
+		c.editAs(weddings.Edit{Together: true}, n, "Granary", facts.Changes{facts.GuestCount: json.RawMessage("90")})
+		arrives("Granary")
+	}
+
+	c.advance(time.Minute)
+	c.covers(sent+1, []string{"s3", "s4", "s5"})
+	c.wantMails(sent + 1)
 }

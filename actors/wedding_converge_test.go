@@ -91,6 +91,7 @@ func TestWeddingCorrectsAReplay(t *testing.T) {
 // A correction waits for a newer delivery, and is still sent if that delivery dies.
 func TestWeddingCorrectsAfterADeadLetter(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	d := n.desk("couple:**")
 	arrived, release := d.stall("Abbey", http.StatusBadRequest)
@@ -105,6 +106,7 @@ func TestWeddingCorrectsAfterADeadLetter(t *testing.T) {
 
 func TestWeddingCorrectsWithoutTheEvent(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	d := n.desk("couple:**")
 	seq := n.announce(news{payload: atMill})
@@ -142,6 +144,7 @@ func TestLateEventSetsNoMailRecipientBack(t *testing.T) {
 
 func TestWeddingConvergesOnAForwardedChannel(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	n.target("board", "supplier-dashboards", "couple:**", "supplier:dashboard:7")
 	d := n.desk("supplier:**")

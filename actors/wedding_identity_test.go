@@ -118,6 +118,7 @@ func TestWeddingStoreFullDoesNotStopDeliveries(t *testing.T) {
 
 func TestWeddingStoreFullDoesNotDelayAHandover(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startAs(t, node{now: time.Now, weddingBytes: 4 << 20})
 	d := n.desk("couple:**")
 	arrived, release := d.stall("Barn", http.StatusOK)

@@ -96,7 +96,7 @@ func TestWeddingsAreBuiltFromEventsOfAnEarlierRelease(t *testing.T) {
 	n.connect("lens", s)
 	const lens, florist = "supplier:dashboard:lens:a", "supplier:dashboard:florist:a"
 	at := func(couple string, hour int) string {
-		return fmt.Sprintf(`{"coupleId":%q,"ceremonyTime":"2091-05-05T%d:00:00Z"}`, couple, hour)
+		return fmt.Sprintf(testkit.NextYear(`{"coupleId":%q,"ceremonyTime":"YYYY-05-05T%d:00:00Z"}`), couple, hour)
 	}
 	n.asEarlierRelease(func() {
 		dead := n.statedAgo(time.Hour, lens, "dead", nil, at("c7", 11))
@@ -161,7 +161,7 @@ func TestDamagedWeddingIsRebuiltAndReconciled(t *testing.T) {
 	n, s := start(t), newSink(t)
 	n.connect("lens", s)
 	product := map[string]string{}
-	n.statedAgo(0, "supplier:dashboard:lens:a", "new", product, `{"coupleId":"c7","ceremonyTime":"2091-05-05T14:00:00Z","notes":"new"}`)
+	n.statedAgo(0, "supplier:dashboard:lens:a", "new", product, testkit.NextYear(`{"coupleId":"c7","ceremonyTime":"YYYY-05-05T14:00:00Z","notes":"new"}`))
 	n.results(1)
 	n.restart()
 	stored, err := n.journal.Weddings().Get(t.Context(), "c7")
@@ -171,7 +171,7 @@ func TestDamagedWeddingIsRebuiltAndReconciled(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.statedAgo(time.Hour, "supplier:dashboard:lens:b", "old", product, `{"coupleId":"c7","ceremonyTime":"2091-05-05T10:00:00Z","notes":"old"}`)
+	n.statedAgo(time.Hour, "supplier:dashboard:lens:b", "old", product, testkit.NextYear(`{"coupleId":"c7","ceremonyTime":"YYYY-05-05T10:00:00Z","notes":"old"}`))
 	var notes []string
 	for _, r := range s.wait(t, 3) {
 		notes = append(notes, r.note)
@@ -226,6 +226,7 @@ func TestExpiredWeddingsAreDeleted(t *testing.T) {
 
 func TestErasureFollowsAliases(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	product, stranger := map[string]string{}, facts.Owner{"supplierId": "band"}
 	n.statedAgo(0, "plans:a", "both", product, `{"weddingId":"w1","coupleId":"c1","venue":"Barn"}`)
@@ -234,15 +235,16 @@ func TestErasureFollowsAliases(t *testing.T) {
 	n.statedAgo(0, "plans:a", "private", stranger, `{"weddingId":"w1","guestCount":5}`)
 	n.statedAgo(0, "plans:a", "other", product, `{"weddingId":"w2","venue":"Loft"}`)
 	n.storedWedding("w2", recordExists)
+	testkit.EventuallyEqual(t, "the changes on the couple's channel", 2, func() int { return len(n.history("couple:updates:w1")) })
 
 	var exported []string
 	what := erasure.Erase{Wedding: "c1", Only: true, Found: func(kind string, _ []byte) { exported = append(exported, kind) }}
-	if _, _, err := n.Erase(t.Context(), what); err != nil || !slices.Equal(exported, []string{"events", "events", "events", "weddings", "weddings"}) {
+	if _, _, err := n.Erase(t.Context(), what); err != nil || !slices.Equal(exported, []string{"events", "events", "events", "events", "events", "weddings", "weddings"}) {
 		t.Errorf("the export has %q, %v", exported, err)
 	}
 	interrupted := errors.New("interrupted")
 	removed, _, err := n.Erase(t.Context(), erasure.Erase{Wedding: "c1", Finish: func(context.Context) error { return interrupted }})
-	if removed.Events != 3 || !errors.Is(err, interrupted) {
+	if removed.Events != 5 || !errors.Is(err, interrupted) {
 		t.Fatalf("removed %+v, %v", removed, err)
 	}
 	if err := n.journal.Weddings().Erase(t.Context(), "c1"); err != nil { // as if it had stopped even later
@@ -312,8 +314,10 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 func TestErasureOverwritesTheWeddingOnDisk(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.statedAgo(0, "plans:a", "theirs", map[string]string{}, `{"coupleId":"c1","coupleName":"Quillon"}`)
-	n.statedAgo(0, "plans:a", "other", map[string]string{}, `{"coupleId":"c2","coupleName":"Zephyrine"}`)
+	// On the couple's channel, nothing is passed on, so each record has only one version.
+	n.statedAgo(0, "couple:updates:c1", "theirs", map[string]string{}, `{"coupleId":"c1","coupleName":"Quillon"}`)
+	n.statedAgo(0, "couple:updates:c2", "other", map[string]string{}, `{"coupleId":"c2","coupleName":"Zephyrine"}`)
+	n.storedWedding("c1", recordExists)
 	n.storedWedding("c2", recordExists)
 	filesWith := func(text string) (count int) {
 		for _, stream := range []string{"WED", "WEDIX"} {

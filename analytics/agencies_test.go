@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/schema"
 )
 
@@ -31,7 +32,7 @@ func TestRowsHaveTheAgencyUntilItIsErased(t *testing.T) {
 		&event.Record{V: event.Version, Receipt: &event.Receipt{DeliveryID: called.ID, At: due, Detail: "hello Rose"}},
 		asked("r1"), asked("w1"))
 	recordLog(t, store, log)
-	copyWeddings(t, store, &analytics.Wedding{Key: "k", IDs: []string{"c1", "r1"}, Agency: "rose", Participants: []analytics.Participant{{ID: "42"}}})
+	copyWeddings(t, store, &model.Wedding{Key: "k", IDs: []string{"c1", "r1"}, Agency: "rose", Participants: []model.Participant{{ID: "42"}}})
 	checkRows(t, conn, "SELECT delivery_id, agency FROM delivery_states WHERE agency != ''",
 		"('l-done','lily') ('l-pending','lily') ('r-called','rose') ('r-pending','rose') ('r-preflight','rose')")
 	checkRows(t, conn, "SELECT delivery_id FROM pending_deliveries WHERE agency != '' AND agency != 'lily'", "('r-pending')")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // BenchmarkRecorder measures how fast the recorder drains a log. A record makes 2 rows, or 3 if deliveries need
@@ -228,7 +229,7 @@ func BenchmarkQuestions(b *testing.B) {
 func benchmarkQuestions(b *testing.B, store *analytics.Store) {
 	b.Helper()
 	now := time.Now()
-	day := analytics.Page{Since: now.Add(-24 * time.Hour), Limit: 100}
+	day := model.Page{Since: now.Add(-24 * time.Hour), Limit: 100}
 	ask := func(name string, question func() (int, error)) {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
@@ -238,9 +239,9 @@ func benchmarkQuestions(b *testing.B, store *analytics.Store) {
 			}
 		})
 	}
-	for _, by := range analytics.Dimensions() {
+	for _, by := range model.Dimensions() {
 		q := analytics.SLOQuery{By: by, Now: now}
-		if by == analytics.ByWedding {
+		if by == model.ByWedding {
 			q.Worst = 100 // as the API does
 		}
 		ask("slo by "+string(by), func() (int, error) {
@@ -253,11 +254,11 @@ func benchmarkQuestions(b *testing.B, store *analytics.Store) {
 		})
 	}
 	ask("a month's chart", func() (int, error) {
-		series, err := store.Series(b.Context(), analytics.SLOQuery{By: analytics.ByVendor, Now: now}, "vendor0")
+		series, err := store.Series(b.Context(), analytics.SLOQuery{By: model.ByVendor, Now: now}, "vendor0")
 		return len(series.Points), err
 	})
 	ask("a month's failures", func() (int, error) {
-		month := analytics.Page{Since: now.Add(-analytics.DefaultSLOPeriod), Limit: 100}
+		month := model.Page{Since: now.Add(-analytics.DefaultSLOPeriod), Limit: 100}
 		rows, _, err := store.Deliveries(b.Context(), analytics.DeliveryQuery{Outcome: event.Dead, Page: month})
 		return len(rows), err
 	})

@@ -7,13 +7,14 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // listedResult is a row of a list of deliveries.
 type listedResult struct {
 	DeliveryRow
 	excluded event.Exclusion
-	cursor   Cursor
+	cursor   model.Cursor
 	last     outcome // of its delivery; see addOutcomes
 }
 
@@ -31,7 +32,7 @@ func (l *listedResult) countsAs() string {
 }
 
 // countedIn reports whether the row counts toward the objectives in the page's period.
-func (l *listedResult) countedIn(p Page) bool {
+func (l *listedResult) countedIn(p model.Page) bool {
 	if l.countsAs() == "" || l.last.excluded != "" {
 		return false
 	}

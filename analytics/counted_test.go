@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 func TestListOfDeliveriesAddsUpToTheReport(t *testing.T) {
@@ -31,7 +32,7 @@ func TestListOfDeliveriesAddsUpToTheReport(t *testing.T) {
 			t.Fatalf("%+v, %v", report, err)
 		}
 		got := map[string]uint64{}
-		for _, row := range pages(t, func(p analytics.Page) ([]analytics.DeliveryRow, analytics.Cursor, error) {
+		for _, row := range pages(t, func(p model.Page) ([]analytics.DeliveryRow, model.Cursor, error) {
 			return store.Deliveries(t.Context(), analytics.DeliveryQuery{Page: p, Counted: q.Counted})
 		}, q.Page) {
 			if q.Counted {

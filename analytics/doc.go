@@ -2,6 +2,7 @@
 //
 // It owns the tables (schema/*.sql), the queries (queries/*.sql), the SLOs (docs/measure/slo.md) and the recorder.
 // A [Store] is a database with those tables. A [Recorder] fills it from a [Source], the record log.
+// The objectives and the types of the reports are in package model, which does not depend on ClickHouse's driver.
 //
 // # Outcomes
 //

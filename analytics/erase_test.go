@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 func couple(t *testing.T, id string) *event.DataSubject {
@@ -98,8 +99,8 @@ func TestErase(t *testing.T) {
 	if err != nil || len(after.Rows) != 1 || after.Rows[0].Total != before.Rows[0].Total || after.Rows[0].Delivered != before.Rows[0].Delivered {
 		t.Errorf("the objective is %+v, was %+v, %v", after.Rows, before.Rows, err)
 	}
-	byWedding, err := store.SLO(t.Context(), analytics.SLOQuery{By: analytics.ByWedding, Now: before.Now})
-	if err != nil || len(byWedding.Rows) != 19 || slices.ContainsFunc(byWedding.Rows, func(r analytics.SLORow) bool { return r.Key == wedding || r.Key == event.Erased }) {
+	byWedding, err := store.SLO(t.Context(), analytics.SLOQuery{By: model.ByWedding, Now: before.Now})
+	if err != nil || len(byWedding.Rows) != 19 || slices.ContainsFunc(byWedding.Rows, func(r model.SLORow) bool { return r.Key == wedding || r.Key == event.Erased }) {
 		t.Errorf("by wedding there are %d, %v", len(byWedding.Rows), err)
 	}
 	if n, _, err := store.Erase(t.Context(), couple(t, wedding)); n != 0 || err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
@@ -17,8 +18,8 @@ func (q SLOQuery) Filtered() bool { return q.Owner != "" || q.Publisher != "" }
 // the most common filtered query from reading the deliveries.
 func (q SLOQuery) ownerRow() (row SLOQuery, ok bool) {
 	row = q
-	row.By, row.Among, row.Owner, row.Worst = ByOwner, []string{q.Owner}, "", 0
-	return row, q.By == ByOverall && q.Owner != "" && q.Owner != event.Erased && q.Publisher == ""
+	row.By, row.Among, row.Owner, row.Worst = model.ByOwner, []string{q.Owner}, "", 0
+	return row, q.By == model.ByOverall && q.Owner != "" && q.Owner != event.Erased && q.Publisher == ""
 }
 
 // countOwner is like count, for the result of ownerRow. Its only group gets the overall report's empty key.
@@ -28,7 +29,7 @@ func (s *Store) countOwner(ctx context.Context, row SLOQuery, windows []time.Dur
 	if err != nil || g.tallies[owner] == nil {
 		return g, err
 	}
-	g.tallies = map[string][]Tally{"": g.tallies[owner]}
+	g.tallies = map[string][]model.Tally{"": g.tallies[owner]}
 	g.late = lateCounts{all: map[string]uint64{"": g.late.all[owner]}, recorded: map[string][]SLOPoint{"": g.late.recorded[owner]}}
 	return g, nil
 }
@@ -40,7 +41,7 @@ func PublishersNamed(filter string) []string {
 
 // eachTally calls found with the counts of each key between each two neighboring times, which must ascend. It reads the
 // deliveries instead of the rollups.
-func (s *Store) eachTally(ctx context.Context, q SLOQuery, times []time.Time, found func(key string, from time.Time, t Tally)) error {
+func (s *Store) eachTally(ctx context.Context, q SLOQuery, times []time.Time, found func(key string, from time.Time, t model.Tally)) error {
 	starts := make([]int64, len(times))
 	for i, at := range times {
 		starts[i] = instant(at).Unix()
@@ -49,7 +50,7 @@ func (s *Store) eachTally(ctx context.Context, q SLOQuery, times []time.Time, fo
 	p["starts"] = numbers(starts)
 	var key string
 	var start uint32
-	var t Tally
+	var t model.Tally
 	dest := []any{&key, &start, &t.Delivered, &t.Dead, &t.InTime, &t.Recovered, &t.Excluded}
 	err := eachRow(with(ctx, p), s.conn, queries.Tallies, dest, func() { found(key, time.Unix(int64(start), 0), t) })
 	return wrap("count deliveries", err)
@@ -69,7 +70,7 @@ func (s *Store) countFiltered(ctx context.Context, q SLOQuery, g *groups) error 
 		times = append(times, from, until)
 	}
 	slices.SortFunc(times, time.Time.Compare)
-	return s.eachTally(ctx, q, times, func(key string, at time.Time, t Tally) {
+	return s.eachTally(ctx, q, times, func(key string, at time.Time, t model.Tally) {
 		for _, w := range g.windows {
 			if from, until := bounds(w); !at.Before(instant(from)) && at.Before(until) {
 				g.add(key, []time.Duration{w}, weights{1}, t)
@@ -79,12 +80,12 @@ func (s *Store) countFiltered(ctx context.Context, q SLOQuery, g *groups) error 
 }
 
 // filteredPoints is like points, for a filtered query whose Among has the one key.
-func (s *Store) filteredPoints(ctx context.Context, q SLOQuery, step int64) (map[int64]Tally, error) {
+func (s *Store) filteredPoints(ctx context.Context, q SLOQuery, step int64) (map[int64]model.Tally, error) {
 	times := []time.Time{instant(q.start())}
 	for at := (times[0].Unix()/step + 1) * step; at < q.end().Unix(); at += step {
 		times = append(times, time.Unix(at, 0))
 	}
-	points := map[int64]Tally{}
-	err := s.eachTally(ctx, q, append(times, q.end()), func(_ string, from time.Time, t Tally) { points[from.Unix()/step*step] = t })
+	points := map[int64]model.Tally{}
+	err := s.eachTally(ctx, q, append(times, q.end()), func(_ string, from time.Time, t model.Tally) { points[from.Unix()/step*step] = t })
 	return points, err
 }

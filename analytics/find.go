@@ -13,71 +13,13 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// MaxFound limits the items in a page, a bulk replay or a comparison; if exceeded: field_invalid.
-const MaxFound = 1000
-
-// Page selects one page of a query's results, which are ordered newest first.
-type Page struct {
-	Since time.Time // default: no lower bound
-	Until time.Time // exclusive; default: no upper bound
-	After Cursor    // default: from the newest
-	Limit int       // default 100, at most MaxFound
-}
-
-// size returns the maximum number of records in the page.
-func (p Page) size() int {
-	if p.Limit <= 0 {
-		return 100
-	}
-	return min(p.Limit, MaxFound)
-}
-
-// Cursor identifies the record after which the next page starts. The zero Cursor starts at the newest record.
-type Cursor struct {
-	At         int64 // the record's time in Unix microseconds; the other fields are its position in the log
-	Generation uint16
-	Seq        uint64
-	Pos        uint16 // distinguishes records that share a sequence number
-	Epoch      string
-}
-
-// String formats the cursor for ParseCursor. The zero Cursor is "".
-func (c Cursor) String() string {
-	if c == (Cursor{}) {
-		return ""
-	}
-	seq := strconv.FormatUint(c.Seq, 10)
-	if c.Pos > 0 {
-		seq += "-" + strconv.FormatUint(uint64(c.Pos), 10)
-	}
-	return fmt.Sprintf("%d.%d.%s.%s", c.At, c.Generation, seq, c.Epoch)
-}
-
-// ParseCursor parses the result of Cursor.String.
-func ParseCursor(text string) (Cursor, error) {
-	if text == "" {
-		return Cursor{}, nil
-	}
-	if parts := strings.SplitN(text, ".", 4); len(parts) == 4 {
-		// The errors do not matter, because a malformed number is not formatted as the same text.
-		at, _ := strconv.ParseInt(parts[0], 10, 64)
-		generation, _ := strconv.ParseUint(parts[1], 10, 16)
-		first, second, _ := strings.Cut(parts[2], "-")
-		seq, _ := strconv.ParseUint(first, 10, 64)
-		pos, _ := strconv.ParseUint(second, 10, 16)
-		if c := (Cursor{at, uint16(generation), seq, uint16(pos), parts[3]}); at > 0 && c.String() == text {
-			return c, nil
-		}
-	}
-	return Cursor{}, fmt.Errorf("invalid cursor %.80q; use the \"next\" value of the previous page", text)
-}
-
 // AuditQuery selects audit records. An empty field matches everything.
 type AuditQuery struct {
-	Page
+	model.Page
 	Actor   string // also matches as a prefix that is followed by "/"
 	Action  string // also matches as a prefix that is followed by "."
 	Target  string
@@ -100,7 +42,7 @@ type AuditRow struct {
 
 // DeliveryQuery selects finished deliveries. An empty field matches everything.
 type DeliveryQuery struct {
-	Page
+	model.Page
 	ID          string
 	Channel     string
 	Integration string
@@ -148,13 +90,13 @@ type DeliveryRow struct {
 }
 
 // Audit returns a page of audit records and the cursor of the next page, which is zero on the last page.
-func (s *Store) Audit(ctx context.Context, q AuditQuery) ([]AuditRow, Cursor, error) {
+func (s *Store) Audit(ctx context.Context, q AuditQuery) ([]AuditRow, model.Cursor, error) {
 	p := ownerParameters(q.Owner)
 	maps.Copy(p, clickhouse.Parameters{"actor": param(q.Actor), "action": param(q.Action), "target": param(q.Target), "outcome": param(q.Outcome)})
 	var r AuditRow
-	var c Cursor
+	var c model.Cursor
 	dest := []any{&r.At, &r.Actor, &r.Action, &r.Target, &r.TargetName, &r.Outcome, &r.Detail, &r.From, &r.Node, &c.Generation, &c.Seq, &c.Epoch}
-	return find(ctx, s, "audit records", queries.Audit, p, q.Page, dest, func() (AuditRow, Cursor) {
+	return find(ctx, s, "audit records", queries.Audit, p, q.Page, dest, func() (AuditRow, model.Cursor) {
 		c.At = r.At.UnixMicro()
 		return r, c
 	})
@@ -180,16 +122,16 @@ func ownerParameters(owner map[string]string) clickhouse.Parameters {
 }
 
 // Deliveries returns a page of finished deliveries and the cursor of the next page, which is zero on the last page.
-func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow, Cursor, error) {
-	rows, limit := []DeliveryRow{}, q.size()
-	var last Cursor
+func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow, model.Cursor, error) {
+	rows, limit := []DeliveryRow{}, q.Size()
+	var last model.Cursor
 	for {
 		listed, next, err := s.listResults(ctx, q)
 		if err == nil {
 			err = s.addOutcomes(ctx, listed)
 		}
 		if err != nil {
-			return nil, Cursor{}, err
+			return nil, model.Cursor{}, err
 		}
 		for _, l := range listed {
 			if q.Counted && !l.countedIn(q.Page) {
@@ -201,15 +143,15 @@ func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow,
 			l.CountsAs = l.countsAs()
 			rows, last = append(rows, l.DeliveryRow), l.cursor
 		}
-		if next == (Cursor{}) || len(rows) == limit {
+		if next == (model.Cursor{}) || len(rows) == limit {
 			return rows, next, nil
 		}
-		q.After, q.Limit = next, MaxFound // to replace the rows that do not count
+		q.After, q.Limit = next, model.MaxFound // to replace the rows that do not count
 	}
 }
 
 // listResults returns a page of deliveries.sql.
-func (s *Store) listResults(ctx context.Context, q DeliveryQuery) ([]listedResult, Cursor, error) {
+func (s *Store) listResults(ctx context.Context, q DeliveryQuery) ([]listedResult, model.Cursor, error) {
 	p := clickhouse.Parameters{
 		"delivery": param(q.ID), "channel": param(q.Channel), "integration": param(q.Integration), "event": param(q.EventID),
 		"wedding": param(q.WeddingID), "type": param(q.EventType), "vendor": param(q.Vendor), "category": param(q.Category), "reason": param(q.Reason),
@@ -222,7 +164,7 @@ func (s *Store) listResults(ctx context.Context, q DeliveryQuery) ([]listedResul
 		ctx = clickhouse.Context(ctx, clickhouse.WithSettings(clickhouse.Settings{"optimize_read_in_order": 0}))
 	}
 	var r listedResult
-	var c Cursor
+	var c model.Cursor
 	var replay, attempts uint16
 	var latency int64
 	dest := []any{
@@ -230,7 +172,7 @@ func (s *Store) listResults(ctx context.Context, q DeliveryQuery) ([]listedResul
 		&r.Channel, &r.Integration, &r.Vendor, &r.Category, &r.WeddingID, &r.Node, &latency, &c.Generation, &c.Seq, &c.Epoch, &c.Pos,
 		&r.Agency, &r.ReceivedAt, (*string)(&r.excluded), &r.Owner, &r.Publisher,
 	}
-	return find(ctx, s, "deliveries", queries.Deliveries, p, q.Page, dest, func() (listedResult, Cursor) {
+	return find(ctx, s, "deliveries", queries.Deliveries, p, q.Page, dest, func() (listedResult, model.Cursor) {
 		r.Replay, r.Attempts = int(replay), int(attempts)
 		r.Latency = event.Duration(latency) * event.Duration(time.Microsecond)
 		c.At = r.FinishedAt.UnixMicro()
@@ -242,10 +184,10 @@ func (s *Store) listResults(ctx context.Context, q DeliveryQuery) ([]listedResul
 // find runs a paged query. It requests one extra record to learn whether there is a next page. scanned returns the
 // record that is in dest.
 func find[T any](
-	ctx context.Context, s *Store, what, query string, p clickhouse.Parameters, page Page,
-	dest []any, scanned func() (T, Cursor),
-) ([]T, Cursor, error) {
-	page.Limit = page.size()
+	ctx context.Context, s *Store, what, query string, p clickhouse.Parameters, page model.Page,
+	dest []any, scanned func() (T, model.Cursor),
+) ([]T, model.Cursor, error) {
+	page.Limit = page.Size()
 	until := latest.Add(time.Hour) // no record is later
 	if !page.Until.IsZero() && page.Until.Before(until) {
 		until = page.Until
@@ -256,7 +198,7 @@ func find[T any](
 		"seq": strconv.FormatUint(page.After.Seq, 10), "pos": strconv.FormatUint(uint64(page.After.Pos), 10), "epoch": param(page.After.Epoch),
 	})
 	found := []T{}
-	var last, next Cursor
+	var last, next model.Cursor
 	if err := eachRow(with(ctx, p), s.conn, query, dest, func() {
 		if r, at := scanned(); len(found) < page.Limit {
 			found, last = append(found, r), at
@@ -264,7 +206,7 @@ func find[T any](
 			next = last
 		}
 	}); err != nil {
-		return nil, Cursor{}, fmt.Errorf("%s: %w", what, err)
+		return nil, model.Cursor{}, fmt.Errorf("%s: %w", what, err)
 	}
 	return found, next, nil
 }

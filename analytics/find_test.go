@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // found computes the expected result of a query from the records, without ClickHouse.
@@ -27,7 +28,7 @@ func found[T any](all []T, at func(T) time.Time, wanted func(T) bool) []T {
 }
 
 // pages follows the cursors of a query, a few records at a time.
-func pages[T any](t *testing.T, ask func(analytics.Page) ([]T, analytics.Cursor, error), page analytics.Page) []T {
+func pages[T any](t *testing.T, ask func(model.Page) ([]T, model.Cursor, error), page model.Page) []T {
 	t.Helper()
 	all := []T{}
 	for {
@@ -39,13 +40,13 @@ func pages[T any](t *testing.T, ask func(analytics.Page) ([]T, analytics.Cursor,
 			t.Fatalf("%d records, asked for %d", len(part), page.Limit)
 		}
 		all = append(all, part...)
-		if next == (analytics.Cursor{}) {
+		if next == (model.Cursor{}) {
 			return all
 		}
 		if len(part) < page.Limit {
 			t.Fatalf("a page of %d of %d has a next one", len(part), page.Limit)
 		}
-		if page.After, err = analytics.ParseCursor(next.String()); err != nil || page.After != next {
+		if page.After, err = model.ParseCursor(next.String()); err != nil || page.After != next {
 			t.Fatalf("cursor %s is read as %s: %v", next, page.After, err)
 		}
 	}
@@ -112,7 +113,7 @@ func TestFindDeliveries(t *testing.T) {
 		"none": {analytics.DeliveryQuery{Among: []string{}}, func(analytics.DeliveryRow) bool { return false }},
 	} {
 		c.q.Limit = 40
-		got := pages(t, func(p analytics.Page) ([]analytics.DeliveryRow, analytics.Cursor, error) {
+		got := pages(t, func(p model.Page) ([]analytics.DeliveryRow, model.Cursor, error) {
 			c.q.Page = p
 			return store.Deliveries(t.Context(), c.q)
 		}, c.q.Page)
@@ -150,9 +151,9 @@ func TestFindDeliveriesWrittenTogether(t *testing.T) {
 	r.reaches(t, 2, time.Minute)
 	r.stop()
 	ids := map[string]int{}
-	for _, d := range pages(t, func(p analytics.Page) ([]analytics.DeliveryRow, analytics.Cursor, error) {
+	for _, d := range pages(t, func(p model.Page) ([]analytics.DeliveryRow, model.Cursor, error) {
 		return store.Deliveries(t.Context(), analytics.DeliveryQuery{Page: p})
-	}, analytics.Page{Limit: 2}) {
+	}, model.Page{Limit: 2}) {
 		ids[d.ID]++
 	}
 	if len(ids) != len(records) || slices.Max(slices.Collect(maps.Values(ids))) != 1 {
@@ -204,7 +205,7 @@ func TestFindAudit(t *testing.T) {
 	} {
 		for _, limit := range []int{1, 100} {
 			c.q.Limit = limit
-			got := pages(t, func(p analytics.Page) ([]analytics.AuditRow, analytics.Cursor, error) {
+			got := pages(t, func(p model.Page) ([]analytics.AuditRow, model.Cursor, error) {
 				c.q.Page = p
 				return store.Audit(t.Context(), c.q)
 			}, c.q.Page)
@@ -218,7 +219,7 @@ func TestFindAudit(t *testing.T) {
 			if places.String() != c.want {
 				t.Errorf("%s by %d: found %s, want %s", name, limit, places.String(), c.want)
 			}
-			c.q.After = analytics.Cursor{}
+			c.q.After = model.Cursor{}
 		}
 	}
 	ended, cancel := context.WithCancel(t.Context())
@@ -234,11 +235,11 @@ func FuzzCursor(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		c, err := analytics.ParseCursor(text)
+		c, err := model.ParseCursor(text)
 		if err == nil && c.String() != text {
 			t.Fatalf("%q is read as %q", text, c)
 		}
-		if err != nil && (c != analytics.Cursor{} || len(err.Error()) > 500) {
+		if err != nil && (c != model.Cursor{} || len(err.Error()) > 500) {
 			t.Fatalf("%q: %v", text, err)
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // resultRow has the columns of the table deliveries that decide how a delivery counts.
@@ -100,7 +101,7 @@ func (o *outcome) countsAs() string {
 
 // late reports whether the delivery counts against the latency objective.
 func (o *outcome) late() bool {
-	return o.excluded == "" && (o.state != event.Delivered || o.first.latency() > LatencyLimit)
+	return o.excluded == "" && (o.state != event.Delivered || o.first.latency() > model.LatencyLimit)
 }
 
 // The reasons why news has not arrived. Only a failure counts against the objectives.

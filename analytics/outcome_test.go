@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // checkWithBothJoins checks a query's rows with ClickHouse's outer joins, and with the standard ones.
@@ -100,11 +101,11 @@ func TestLastOutcomeCountsWhenItWasDue(t *testing.T) {
 				checkReport(t, store, q.Between(day.AddDate(0, 0, 1), day.AddDate(0, 0, 2)), "")
 				q = q.Between(day, day.AddDate(0, 0, 1))
 				checkReport(t, store, q, "=421121"+causes)
-				q.By = analytics.ByVendor
+				q.By = model.ByVendor
 				checkReport(t, store, q, "email=421111"+causes)
-				q.By = analytics.ByAgency
+				q.By = model.ByAgency
 				checkReport(t, store, q, "=411121 rose=010000"+causes)
-				q.By, q.Agency = analytics.ByWedding, "rose"
+				q.By, q.Agency = model.ByWedding, "rose"
 				checkReport(t, store, q, "joined=010000 second=010000 third=010000 email:1 joined:1 second:1 third:1")
 				q.Agency = "lily"
 				checkReport(t, store, q, "")
@@ -144,9 +145,9 @@ func TestOutcomesInViewsListsAndErasures(t *testing.T) {
 		checkRows(t, conn, "SELECT * FROM "+view, rowsWithNulls(t, conn, "SELECT * FROM "+view))
 	}
 	for want, q := range map[int]analytics.DeliveryQuery{
-		2: {Outcome: event.Dead, Counted: true, Page: analytics.Page{Since: due, Until: due.Add(time.Hour)}},
+		2: {Outcome: event.Dead, Counted: true, Page: model.Page{Since: due, Until: due.Add(time.Hour)}},
 		1: {WeddingID: "third", Agency: "rose"},
-		0: {Outcome: event.Dead, Counted: true, Page: analytics.Page{Since: due.Add(time.Hour)}},
+		0: {Outcome: event.Dead, Counted: true, Page: model.Page{Since: due.Add(time.Hour)}},
 	} {
 		if rows, _, err := store.Deliveries(t.Context(), q); err != nil || len(rows) != want {
 			t.Errorf("%+v found %+v, %v; want %d", q, rows, err, want)
@@ -185,15 +186,15 @@ func TestCalendarMonthsAreExactInEveryZone(t *testing.T) {
 		}
 	}
 	recordLog(t, store, log)
-	want := analytics.Tally{Total: 2, Delivered: 1, Dead: 1}
+	want := model.Tally{Total: 2, Delivered: 1, Dead: 1}
 	for name, month := range months {
-		q := analytics.SLOQuery{By: analytics.ByIntegration, Among: []string{name}, Now: time.Now(), Compare: true}.Between(month, month.AddDate(0, 1, 0))
+		q := analytics.SLOQuery{By: model.ByIntegration, Among: []string{name}, Now: time.Now(), Compare: true}.Between(month, month.AddDate(0, 1, 0))
 		report, err := store.SLO(t.Context(), q)
 		if err != nil || len(report.Rows) != 1 {
 			t.Fatalf("%s: %+v, %v", name, report, err)
 		}
 		series, err := store.Series(t.Context(), q, name)
-		var drawn analytics.Tally
+		var drawn model.Tally
 		for _, p := range series.Points {
 			drawn.Add(p.Tally)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/schema"
 )
 
@@ -37,11 +38,11 @@ func TestFilteredSLOAgreesWithTheRecords(t *testing.T) {
 	store, records := recorded(t, 5, 2500)
 	base := newSeason().base
 	for _, q := range []analytics.SLOQuery{
-		{By: analytics.ByOverall, Owner: "supplierId=1", Now: base.Add(17 * time.Minute), Since: base.Add(17*time.Minute - 720*time.Hour)},
-		{By: analytics.ByOverall, Publisher: "key:it's-3", Now: base, Since: base.Add(-720 * time.Hour)},
-		{By: analytics.ByWedding, Publisher: "key:it's-2", Now: base.Add(-time.Second), Since: base.Add(-48*time.Hour - time.Second)},
-		{By: analytics.ByPublisher, Owner: "supplierId=0", Now: base, Since: base.Add(-6 * time.Hour)},
-		{By: analytics.ByVendor, Owner: "supplierId=2", Publisher: "key:it's-1", Now: base, Since: base.Add(-100 * time.Hour)},
+		{By: model.ByOverall, Owner: "supplierId=1", Now: base.Add(17 * time.Minute), Since: base.Add(17*time.Minute - 720*time.Hour)},
+		{By: model.ByOverall, Publisher: "key:it's-3", Now: base, Since: base.Add(-720 * time.Hour)},
+		{By: model.ByWedding, Publisher: "key:it's-2", Now: base.Add(-time.Second), Since: base.Add(-48*time.Hour - time.Second)},
+		{By: model.ByPublisher, Owner: "supplierId=0", Now: base, Since: base.Add(-6 * time.Hour)},
+		{By: model.ByVendor, Owner: "supplierId=2", Publisher: "key:it's-1", Now: base, Since: base.Add(-100 * time.Hour)},
 	} {
 		theirs := slices.DeleteFunc(slices.Clone(records), func(r *event.Record) bool {
 			d := r.Delivery
@@ -56,7 +57,7 @@ func TestFilteredSLOAgreesWithTheRecords(t *testing.T) {
 			t.Errorf("%+v: burnt\n%+v\nwant\n%+v", q, got.Burnt, want)
 		}
 		series, err := store.Series(t.Context(), q, want[0].Key)
-		var sum analytics.Tally
+		var sum model.Tally
 		for _, p := range series.Points {
 			sum.Add(p.Tally)
 		}
@@ -64,7 +65,7 @@ func TestFilteredSLOAgreesWithTheRecords(t *testing.T) {
 			t.Errorf("%+v: the series adds up to %+v, %v; want %+v", q, sum, err, want[0].Tally)
 		}
 		q.Worst, q.Compare = 1, true
-		worst := slices.MinFunc(want, func(a, b analytics.SLORow) int { return analytics.CompareStandings(&a.Standing, &b.Standing) })
+		worst := slices.MinFunc(want, func(a, b model.SLORow) int { return model.CompareStandings(&a.Standing, &b.Standing) })
 		if got, err = store.SLO(t.Context(), q); err != nil || len(got.Rows) != 1 || got.Rows[0].Key != worst.Key || int(got.Others) != len(want)-1 {
 			t.Errorf("%+v: the worst is %+v of %d more, %v; want %s", q, got.Rows, got.Others, err, worst.Key)
 		}
@@ -142,12 +143,12 @@ func TestUpgradeKeepsDeliveriesWithoutOwners(t *testing.T) {
 	recordLog(t, store, log)
 	for want, q := range map[string]analytics.SLOQuery{
 		":4/4+1": {},
-		":3/3+0 supplierId=42:1/1+0 supplierId=7:0/0+1": {By: analytics.ByOwner},
-		":3/3+0 key:billing:1/1+0 outbox:0/0+1":         {By: analytics.ByPublisher, Since: due.Add(-time.Hour)},
-		":3/3+0":                                        {By: analytics.ByOwner, Agency: "rose"},
+		":3/3+0 supplierId=42:1/1+0 supplierId=7:0/0+1": {By: model.ByOwner},
+		":3/3+0 key:billing:1/1+0 outbox:0/0+1":         {By: model.ByPublisher, Since: due.Add(-time.Hour)},
+		":3/3+0":                                        {By: model.ByOwner, Agency: "rose"},
 		":0/0+1":                                        {Owner: "supplierId=7", Compare: true},
-		"slack:1/1+0":                                   {By: analytics.ByVendor, Owner: "supplierId=42"},
-		"supplierId=7:0/0+1":                            {By: analytics.ByOwner, Publisher: "outbox"},
+		"slack:1/1+0":                                   {By: model.ByVendor, Owner: "supplierId=42"},
+		"supplierId=7:0/0+1":                            {By: model.ByOwner, Publisher: "outbox"},
 	} {
 		if got := totals(t, store, q); got != want {
 			t.Errorf("%+v: got %s, want %s", q, got, want)

@@ -12,6 +12,7 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
@@ -52,7 +53,7 @@ func (l lateCounts) since(key string, from time.Time) uint64 {
 
 // late returns the late pending deliveries for a query; see SLOQuery.Late.
 func (s *Store) late(ctx context.Context, q SLOQuery) (lateCounts, error) {
-	supported := slices.Contains([]Dimension{ByOverall, ByVendor, ByCategory, ByIntegration}, q.By)
+	supported := slices.Contains([]model.Dimension{model.ByOverall, model.ByVendor, model.ByCategory, model.ByIntegration}, q.By)
 	fromNodes := len(q.Late) > 0 || q.Late != nil && supported
 	if fromNodes && (len(q.Late) == 0 || q.burnOnly) {
 		return lateCounts{all: q.Late}, nil
@@ -60,7 +61,7 @@ func (s *Store) late(ctx context.Context, q SLOQuery) (lateCounts, error) {
 	l := lateCounts{all: map[string]uint64{}, recorded: map[string][]SLOPoint{}}
 	err := s.eachLate(ctx, q, func(key string, at time.Time, n uint64) {
 		l.all[key] += n
-		l.recorded[key] = append(l.recorded[key], SLOPoint{at, Tally{Waiting: n}})
+		l.recorded[key] = append(l.recorded[key], SLOPoint{at, model.Tally{Waiting: n}})
 	})
 	if fromNodes {
 		l.all = q.Late

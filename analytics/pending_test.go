@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 func TestDeliveryIsPendingOnceAndUntilItEnds(t *testing.T) {
@@ -71,18 +72,18 @@ func TestLatePendingDeliveriesCount(t *testing.T) {
 	now := seasonEnd.Add(-time.Hour)
 	log := newLog()
 	log.append(
-		plan("a", "fine", "slack", now.Add(-10*time.Minute)).delivered(time.Second), plan("b", "fine", "slack", now.Add(-analytics.LatencyLimit)).pending(),
+		plan("a", "fine", "slack", now.Add(-10*time.Minute)).delivered(time.Second), plan("b", "fine", "slack", now.Add(-model.LatencyLimit)).pending(),
 		plan("c", "mixed", "slack", now.Add(-10*time.Minute)).delivered(time.Second), plan("d", "mixed", "slack", now.Add(-10*time.Minute)).pending(),
 		plan("e", "stuck", "email", now.Add(-5*time.Minute)).pending(), plan("f", "stuck", "email", now.Add(-2*time.Hour)).pending())
 	recordLog(t, store, log)
 
 	for want, q := range map[string]analytics.SLOQuery{
-		"fine 1 mixed 0.5 stuck 0 +0": {By: analytics.ByWedding, Late: map[string]uint64{}},
-		"stuck 0 +2":                  {By: analytics.ByWedding, Worst: 1},
-		"timeline.updated 0.4 +0":     {By: analytics.ByEventType},
-		"email 0 +0":                  {By: analytics.ByIntegration, Among: []string{"email"}},
-		"slack 1 +0":                  {By: analytics.ByVendor, Late: map[string]uint64{}}, // the nodes have none
-		"slack 0.25 +0":               {By: analytics.ByVendor, Late: map[string]uint64{"slack": 6}},
+		"fine 1 mixed 0.5 stuck 0 +0": {By: model.ByWedding, Late: map[string]uint64{}},
+		"stuck 0 +2":                  {By: model.ByWedding, Worst: 1},
+		"timeline.updated 0.4 +0":     {By: model.ByEventType},
+		"email 0 +0":                  {By: model.ByIntegration, Among: []string{"email"}},
+		"slack 1 +0":                  {By: model.ByVendor, Late: map[string]uint64{}}, // the nodes have none
+		"slack 0.25 +0":               {By: model.ByVendor, Late: map[string]uint64{"slack": 6}},
 	} {
 		q.Now = now
 		report, err := store.SLO(t.Context(), q)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
+
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // minuteRetention is the TTL of slo_minutes.
@@ -76,7 +78,7 @@ func (q SLOQuery) start() time.Time {
 
 // reportStart returns the first instant that a report reads from the rollups, for its period, its windows or its comparison.
 func (q SLOQuery) reportStart() time.Time {
-	longest := max(q.period(), slices.Max(SLOWindows()))
+	longest := max(q.period(), slices.Max(model.SLOWindows()))
 	if q.Compare {
 		longest = max(longest, q.Now.Sub(q.previous().Since))
 	}
@@ -96,7 +98,7 @@ func (q SLOQuery) lateBefore() time.Time {
 	if q.past {
 		return q.Now
 	}
-	return q.Now.Add(-LatencyLimit)
+	return q.Now.Add(-model.LatencyLimit)
 }
 
 // parameters returns the parameters that select the query's deliveries that were due in [from, until).
@@ -110,7 +112,7 @@ func (q SLOQuery) parameters(from, until time.Time) clickhouse.Parameters {
 
 // eachMargin calls found with the counts that the rollups' whole hours add at either end of the period. There are such
 // margins only if the days of a time zone do not begin at a full hour of UTC, as in India.
-func (s *Store) eachMargin(ctx context.Context, q SLOQuery, found func(key string, at time.Time, t Tally)) error {
+func (s *Store) eachMargin(ctx context.Context, q SLOQuery, found func(key string, at time.Time, t model.Tally)) error {
 	for _, margin := range []struct{ from, until time.Time }{
 		{WindowStart(q.Now, q.period()), q.start()},
 		{q.end(), windowEnd(q.Now, q.period())},

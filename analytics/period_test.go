@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // A period includes its start and excludes its end, and the previous period adjoins it.
@@ -34,13 +35,13 @@ func TestPastPeriodsAndTheirPredecessors(t *testing.T) {
 		{time.Time{}, start, 3, 0},
 		{start.Add(day), now.Add(day), 1, 6},
 	} {
-		q := analytics.SLOQuery{By: analytics.ByWedding, Now: now, Worst: 5, Compare: true}.Between(c.since, c.until)
+		q := analytics.SLOQuery{By: model.ByWedding, Now: now, Worst: 5, Compare: true}.Between(c.since, c.until)
 		report, err := store.SLO(t.Context(), q)
 		if err != nil || len(report.Rows) != 1 {
 			t.Fatalf("%+v: %+v, %v", c, report, err)
 		}
 		series, err := store.Series(t.Context(), q, "w1")
-		var drawn analytics.Tally
+		var drawn model.Tally
 		for _, p := range series.Points {
 			drawn.Add(p.Tally)
 		}

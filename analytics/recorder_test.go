@@ -86,7 +86,7 @@ func TestRowsAsRecorded(t *testing.T) {
 	t.Parallel()
 	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
-	at := time.Date(2026, 11, 20, 10, 11, 12, 131415000, time.UTC)
+	at := yesterdayMorning()
 	d := &event.DeliveryRecord{
 		ID: "dlv_1", Replay: 2, EventID: "e1", EventType: "timeline.updated", Channel: "supplier:dashboard:42",
 		Integration: "crm", Vendor: "studiocloud", Category: event.PhotographyCRM, WeddingID: "couple-1",
@@ -133,12 +133,13 @@ func TestRowsAsRecorded(t *testing.T) {
 	}
 	conn := connect(t, dsn)
 	for query, want := range map[string]string{
-		"SELECT toString((wedding_id, category, accepted_at, routed_at, log_epoch, log_generation, log_seq, log_pos)) FROM attempts WHERE number = 4":              "('couple-1','photography-crm','2026-11-20 10:11:12.131415','2026-11-20 10:11:13.131415','" + log.epoch + "',0,1,1)",
-		"SELECT toString((finished_at, accepted_at, routed_at, delivery_id, replay, outcome, reason, attempts, event_id, event_type, latency_us)) FROM deliveries": "('2026-11-20 10:11:18.131415','2026-11-20 10:11:12.131415','2026-11-20 10:11:13.131415','dlv_1',2,'delivered','',4,'e1','timeline.updated',6000000)",
+		"SELECT toString((wedding_id, category, accepted_at, routed_at, log_epoch, log_generation, log_seq, log_pos)) FROM attempts WHERE number = 4":              "('couple-1','photography-crm','DAY 10:11:12.131415','DAY 10:11:13.131415','" + log.epoch + "',0,1,1)",
+		"SELECT toString((finished_at, accepted_at, routed_at, delivery_id, replay, outcome, reason, attempts, event_id, event_type, latency_us)) FROM deliveries": "('DAY 10:11:18.131415','DAY 10:11:12.131415','DAY 10:11:13.131415','dlv_1',2,'delivered','',4,'e1','timeline.updated',6000000)",
 		"SELECT toString((channel, integration, vendor, category, wedding_id, node, log_seq, log_pos)) FROM deliveries":                                            "('supplier:dashboard:42','crm','studiocloud','photography-crm','couple-1','n1',1,0)",
-		"SELECT toString((at, actor, action, target, outcome, detail, remote, node, owner, log_seq, log_pos)) FROM audit":                                          "('2026-11-20 10:11:12.131415','admin:k','dead.replay','dlv_1','ok','d','10.0.0.1','n2',{'supplierId':'42'},2,0)",
-		"SELECT toString((at, integration, vendor, before, state, reason, node, log_seq, log_pos)) FROM health_changes":                                            "('2026-11-20 10:11:12.131415','crm','studiocloud','healthy','open','it is down','n3',4,0)",
+		"SELECT toString((at, actor, action, target, outcome, detail, remote, node, owner, log_seq, log_pos)) FROM audit":                                          "('DAY 10:11:12.131415','admin:k','dead.replay','dlv_1','ok','d','10.0.0.1','n2',{'supplierId':'42'},2,0)",
+		"SELECT toString((at, integration, vendor, before, state, reason, node, log_seq, log_pos)) FROM health_changes":                                            "('DAY 10:11:12.131415','crm','studiocloud','healthy','open','it is down','n3',4,0)",
 	} {
+		want = strings.ReplaceAll(want, "DAY", at.Format(time.DateOnly))
 		var got string
 		if err := conn.QueryRow(t.Context(), query).Scan(&got); err != nil || got != want {
 			t.Errorf("%s:\n%s, %v\nwant\n%s", query, got, err, want)
@@ -151,7 +152,7 @@ func TestReceiptsOfADelivery(t *testing.T) {
 	t.Parallel()
 	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
-	at := time.Date(2026, 11, 20, 10, 11, 12, 131415000, time.UTC)
+	at := yesterdayMorning()
 	d := &event.DeliveryRecord{
 		ID: "dlv_1", Integration: "wa", Vendor: "whatsapp", AcceptedAt: at, RoutedAt: at,
 		Attempts: []event.Attempt{{Number: 1, StartedAt: at, Status: 200, Verdict: "delivered"}},
@@ -398,4 +399,10 @@ func TestBatchWaitsWhileTheNodeIsBusy(t *testing.T) {
 	if err := connect(t, dsn).QueryRow(t.Context(), "SELECT uniqExact(from_seq) FROM recorder_batches").Scan(&batches); err != nil || batches != 1 {
 		t.Errorf("the records were stored in %d batches (%v); want 1", batches, err)
 	}
+}
+
+// yesterdayMorning returns a time whose fields all differ, and which no table's TTL has reached.
+func yesterdayMorning() time.Time {
+	now := time.Now().UTC()
+	return time.Date(now.Year(), now.Month(), now.Day()-1, 10, 11, 12, 131415000, time.UTC)
 }

@@ -11,18 +11,19 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/queries"
 	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // SLOSeries is a time series of one group's tallies.
 type SLOSeries struct {
-	By     Dimension      `json:"by"`
-	Key    string         `json:"key"`
-	Since  time.Time      `json:"since"`
-	Now    time.Time      `json:"now"`
-	Step   event.Duration `json:"step"` // from one point to the next
-	Points []SLOPoint     `json:"points" nullable:"false"`
+	By     model.Dimension `json:"by"`
+	Key    string          `json:"key"`
+	Since  time.Time       `json:"since"`
+	Now    time.Time       `json:"now"`
+	Step   event.Duration  `json:"step"` // from one point to the next
+	Points []SLOPoint      `json:"points" nullable:"false"`
 	// IncompleteBefore is set while the rollups are rebuilt, if that affects the period.
 	IncompleteBefore time.Time `json:"incompleteBefore,omitzero" doc:"Set while an upgrade rebuilds the figures of the period. Deliveries that were due before this time may be missing."`
 }
@@ -30,7 +31,7 @@ type SLOSeries struct {
 // SLOPoint is the tally of the deliveries that were due in the step that starts at At. A series omits steps without deliveries.
 type SLOPoint struct {
 	At time.Time `json:"at"`
-	Tally
+	model.Tally
 }
 
 // maxPoints limits the points of an SLO series; if exceeded: the series uses a larger step.
@@ -65,7 +66,7 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 	}
 	step := int64(time.Duration(out.Step) / time.Second)
 	q.Among = []string{key}
-	var points map[int64]Tally
+	var points map[int64]model.Tally
 	late := map[int64]uint64{}
 	all, asking := job.WithContext(ctx)
 	all.Go(func() (err error) {
@@ -88,7 +89,7 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 		points[at] = t
 	}
 	for _, at := range slices.Sorted(maps.Keys(points)) {
-		if t := points[at].withRecoveries(); t != (Tally{}) {
+		if t := withRecoveries(points[at]); t != (model.Tally{}) {
 			out.Points = append(out.Points, SLOPoint{time.Unix(at, 0).UTC(), t})
 		}
 	}
@@ -96,7 +97,7 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 }
 
 // points returns the rollup's counts for one key, by the start of each step in Unix seconds.
-func (s *Store) points(ctx context.Context, q SLOQuery, query, key string, step int64) (map[int64]Tally, error) {
+func (s *Store) points(ctx context.Context, q SLOQuery, query, key string, step int64) (map[int64]model.Tally, error) {
 	if row, ok := q.ownerRow(); ok && key == "" {
 		return s.points(ctx, row, query, q.Owner, step)
 	}
@@ -107,17 +108,17 @@ func (s *Store) points(ctx context.Context, q SLOQuery, query, key string, step 
 		"by": q.dimension(), "key": param(key), "step": strconv.FormatInt(step, 10),
 		"start": seconds(WindowStart(q.Now, q.period())), "now": seconds(q.Now),
 	}
-	points := map[int64]Tally{}
+	points := map[int64]model.Tally{}
 	var at uint32
-	var t Tally
+	var t model.Tally
 	dest := []any{&at, &t.Delivered, &t.Dead, &t.InTime, &t.Recovered, &t.Excluded}
 	if err := eachRow(with(ctx, parameters), s.conn, query, dest, func() { points[int64(at)] = t }); err != nil {
 		return nil, err
 	}
-	return points, s.eachMargin(ctx, q, func(of string, from time.Time, margin Tally) {
+	return points, s.eachMargin(ctx, q, func(of string, from time.Time, margin model.Tally) {
 		start := from.Unix() / step * step
 		if point, ok := points[start]; ok && of == key {
-			point.addTimes(margin, -1)
+			addTimes(&point, margin, -1)
 			points[start] = point
 		}
 	})

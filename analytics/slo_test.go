@@ -15,16 +15,17 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
 // The helpers below compute the expected figures from the records, independently of the package.
 
-func keyOf(d *event.DeliveryRecord, by analytics.Dimension) string {
-	return map[analytics.Dimension]string{
-		analytics.ByOverall: "", analytics.ByVendor: d.Vendor, analytics.ByCategory: string(d.Category),
-		analytics.ByIntegration: d.Integration, analytics.ByEventType: d.EventType, analytics.ByWedding: d.WeddingID,
-		analytics.ByOwner: d.Owner, analytics.ByPublisher: d.Publisher,
+func keyOf(d *event.DeliveryRecord, by model.Dimension) string {
+	return map[model.Dimension]string{
+		model.ByOverall: "", model.ByVendor: d.Vendor, model.ByCategory: string(d.Category),
+		model.ByIntegration: d.Integration, model.ByEventType: d.EventType, model.ByWedding: d.WeddingID,
+		model.ByOwner: d.Owner, model.ByPublisher: d.Publisher,
 	}[by]
 }
 
@@ -60,7 +61,7 @@ func historiesOf(records []*event.Record, from, to time.Time) map[string]history
 }
 
 // tally counts the deliveries that were due between two times, rounded outward to whole minutes or hours.
-func tally(records []*event.Record, by analytics.Dimension, from, to time.Time) map[string]analytics.Tally {
+func tally(records []*event.Record, by model.Dimension, from, to time.Time) map[string]model.Tally {
 	step := time.Minute
 	if to.Sub(from) > 6*time.Hour {
 		step = time.Hour
@@ -69,8 +70,8 @@ func tally(records []*event.Record, by analytics.Dimension, from, to time.Time) 
 }
 
 // tallyBetween counts what was due in [from, to).
-func tallyBetween(records []*event.Record, by analytics.Dimension, from, to time.Time) map[string]analytics.Tally {
-	sums := map[string]analytics.Tally{}
+func tallyBetween(records []*event.Record, by model.Dimension, from, to time.Time) map[string]model.Tally {
+	sums := map[string]model.Tally{}
 	for _, h := range historiesOf(records, from, to) {
 		d := h.first
 		t := sums[keyOf(d, by)]
@@ -96,9 +97,9 @@ func tallyBetween(records []*event.Record, by analytics.Dimension, from, to time
 	return sums
 }
 
-func standing(t analytics.Tally) analytics.Standing {
-	sli := func(good uint64, objective, budget float64) analytics.SLI {
-		s := analytics.SLI{Rate: 1, Objective: objective, Met: true, BudgetLeft: 1}
+func standing(t model.Tally) model.Standing {
+	sli := func(good uint64, objective, budget float64) model.SLI {
+		s := model.SLI{Rate: 1, Objective: objective, Met: true, BudgetLeft: 1}
 		if t.Total > 0 {
 			s.Rate = float64(good) / float64(t.Total)
 			s.Met = s.Rate >= objective
@@ -106,22 +107,22 @@ func standing(t analytics.Tally) analytics.Standing {
 		}
 		return s
 	}
-	return analytics.Standing{Tally: t, Success: sli(t.Delivered, 0.995, 0.005), Latency: sli(t.InTime, 0.99, 0.01)}
+	return model.Standing{Tally: t, Success: sli(t.Delivered, 0.995, 0.005), Latency: sli(t.InTime, 0.99, 0.01)}
 }
 
-func burns(in func(time.Duration) analytics.Tally) []analytics.Burn {
-	var all []analytics.Burn
+func burns(in func(time.Duration) model.Tally) []model.Burn {
+	var all []model.Burn
 	for _, objective := range []struct {
-		name   analytics.Objective
+		name   model.Objective
 		budget float64
-		good   func(analytics.Tally) uint64
+		good   func(model.Tally) uint64
 	}{
-		{"success", 0.005, func(t analytics.Tally) uint64 { return t.Delivered }},
-		{"latency", 0.01, func(t analytics.Tally) uint64 { return t.InTime }},
+		{"success", 0.005, func(t model.Tally) uint64 { return t.Delivered }},
+		{"latency", 0.01, func(t model.Tally) uint64 { return t.InTime }},
 	} {
-		window := func(w time.Duration) analytics.BurnWindow {
+		window := func(w time.Duration) model.BurnWindow {
 			t := in(w)
-			b := analytics.BurnWindow{Window: event.Duration(w), Total: t.Total, Bad: t.Total - objective.good(t)}
+			b := model.BurnWindow{Window: event.Duration(w), Total: t.Total, Bad: t.Total - objective.good(t)}
 			if t.Total > 0 {
 				b.Rate = float64(b.Bad) / float64(b.Total) / objective.budget
 			}
@@ -130,9 +131,9 @@ func burns(in func(time.Duration) analytics.Tally) []analytics.Burn {
 		for _, pair := range []struct {
 			short, long time.Duration
 			threshold   float64
-			severity    analytics.Severity
+			severity    model.Severity
 		}{{5 * time.Minute, time.Hour, 14.4, "page"}, {30 * time.Minute, 6 * time.Hour, 6, "page"}, {6 * time.Hour, 72 * time.Hour, 1, "ticket"}} {
-			b := analytics.Burn{Objective: objective.name, Severity: pair.severity, Threshold: pair.threshold, Short: window(pair.short), Long: window(pair.long)}
+			b := model.Burn{Objective: objective.name, Severity: pair.severity, Threshold: pair.threshold, Short: window(pair.short), Long: window(pair.long)}
 			b.Burning = min(b.Short.Rate, b.Long.Rate) >= pair.threshold
 			all = append(all, b)
 		}
@@ -140,20 +141,20 @@ func burns(in func(time.Duration) analytics.Tally) []analytics.Burn {
 	return all
 }
 
-func sloOf(records []*event.Record, by analytics.Dimension, since, now time.Time) []analytics.SLORow {
-	rows := []analytics.SLORow{}
+func sloOf(records []*event.Record, by model.Dimension, since, now time.Time) []model.SLORow {
+	rows := []model.SLORow{}
 	sums := tally(records, by, since, now)
-	windows := map[time.Duration]map[string]analytics.Tally{}
+	windows := map[time.Duration]map[string]model.Tally{}
 	for _, key := range slices.Sorted(maps.Keys(sums)) {
-		in := func(w time.Duration) analytics.Tally {
+		in := func(w time.Duration) model.Tally {
 			if windows[w] == nil {
 				windows[w] = tally(records, by, now.Add(-w), now)
 			}
 			return windows[w][key]
 		}
-		row := analytics.SLORow{Key: key, Standing: standing(sums[key]), Burn: burns(in)}
+		row := model.SLORow{Key: key, Standing: standing(sums[key]), Burn: burns(in)}
 		for _, w := range []time.Duration{time.Hour, 24 * time.Hour, 168 * time.Hour, 720 * time.Hour} {
-			row.Windows = append(row.Windows, analytics.SLOWindow{Window: event.Duration(w), Standing: standing(in(w))})
+			row.Windows = append(row.Windows, model.SLOWindow{Window: event.Duration(w), Standing: standing(in(w))})
 		}
 		rows = append(rows, row)
 	}
@@ -161,7 +162,7 @@ func sloOf(records []*event.Record, by analytics.Dimension, since, now time.Time
 }
 
 // burntOf groups the deliveries that were dead-lettered in a report's period and never recovered.
-func burntOf(records []*event.Record, since, now time.Time) analytics.Burnt {
+func burntOf(records []*event.Record, since, now time.Time) model.Burnt {
 	step := time.Minute
 	if now.Sub(since) > 6*time.Hour {
 		step = time.Hour
@@ -182,25 +183,25 @@ func burntOf(records []*event.Record, since, now time.Time) analytics.Burnt {
 			by[i][key]++
 		}
 	}
-	var top [3][]analytics.BurntBy
+	var top [3][]model.BurntBy
 	for i := range top {
-		top[i] = []analytics.BurntBy{}
+		top[i] = []model.BurntBy{}
 		for key, dead := range by[i] {
-			top[i] = append(top[i], analytics.BurntBy{Key: key, Dead: dead, Share: float64(dead) / float64(all)})
+			top[i] = append(top[i], model.BurntBy{Key: key, Dead: dead, Share: float64(dead) / float64(all)})
 		}
-		slices.SortFunc(top[i], func(a, b analytics.BurntBy) int {
+		slices.SortFunc(top[i], func(a, b model.BurntBy) int {
 			return cmp.Or(cmp.Compare(b.Dead, a.Dead), cmp.Compare(a.Key, b.Key))
 		})
 		top[i] = top[i][:min(10, len(top[i]))]
 	}
-	return analytics.Burnt{Vendors: top[0], Reasons: top[1], Weddings: top[2]}
+	return model.Burnt{Vendors: top[0], Reasons: top[1], Weddings: top[2]}
 }
 
 func TestSLOAgreesWithTheRecords(t *testing.T) {
 	t.Parallel()
 	store, records := recorded(t, 5, 2500)
 	base := newSeason().base
-	for _, by := range analytics.Dimensions() {
+	for _, by := range model.Dimensions() {
 		for name, q := range map[string]analytics.SLOQuery{
 			"month":    {Now: base.Add(17 * time.Minute)},
 			"two days": {Now: base.Add(-time.Second), Since: base.Add(-48*time.Hour - time.Second)},
@@ -245,12 +246,12 @@ func TestSLOAgreesWithTheRecords(t *testing.T) {
 				}
 				want := sloOf(records, by, q.Since, q.Now)
 				others := max(len(want)-few, 0)
-				slices.SortStableFunc(want, func(a, b analytics.SLORow) int {
-					left := func(r analytics.SLORow) float64 { return min(r.Success.BudgetLeft, r.Latency.BudgetLeft) }
+				slices.SortStableFunc(want, func(a, b model.SLORow) int {
+					left := func(r model.SLORow) float64 { return min(r.Success.BudgetLeft, r.Latency.BudgetLeft) }
 					return cmp.Or(cmp.Compare(left(a), left(b)), cmp.Compare(b.Total, a.Total))
 				})
 				want = want[:len(want)-others]
-				slices.SortFunc(want, func(a, b analytics.SLORow) int { return cmp.Compare(a.Key, b.Key) })
+				slices.SortFunc(want, func(a, b model.SLORow) int { return cmp.Compare(a.Key, b.Key) })
 				if !reflect.DeepEqual(got.Rows, want) || got.Others != uint64(others) {
 					t.Errorf("in %v the worst, and %d others\n%+v\nwant %d\n%+v", window, got.Others, got.Rows, others, want)
 				}
@@ -262,9 +263,9 @@ func TestSLOAgreesWithTheRecords(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var want []analytics.BurnRow
+			var want []model.BurnRow
 			for _, key := range slices.Sorted(maps.Keys(tally(records, by, base.Add(-72*time.Hour), base))) {
-				want = append(want, analytics.BurnRow{Key: key, Burn: burns(func(w time.Duration) analytics.Tally {
+				want = append(want, model.BurnRow{Key: key, Burn: burns(func(w time.Duration) model.Tally {
 					return tally(records, by, base.Add(-w), base)[key]
 				})})
 			}
@@ -279,10 +280,10 @@ func TestSLOAgreesWithTheRecords(t *testing.T) {
 			"an hour": {time.Hour, time.Minute}, "six hours": {6 * time.Hour, 6 * time.Minute}, "a week": {168 * time.Hour, time.Hour},
 			"a month": {720 * time.Hour, 6 * time.Hour}, "a year": {8760 * time.Hour, 168 * time.Hour},
 		} {
-			for _, by := range []analytics.Dimension{analytics.ByOverall, analytics.ByVendor} {
+			for _, by := range []model.Dimension{model.ByOverall, model.ByVendor} {
 				q := analytics.SLOQuery{By: by, Now: base, Since: base.Add(-c.window)}
 				key := ""
-				if by == analytics.ByVendor {
+				if by == model.ByVendor {
 					key = "slack"
 				}
 				got, err := store.Series(t.Context(), q, key)
@@ -318,7 +319,7 @@ func TestSLOAgreesWithTheRecords(t *testing.T) {
 	})
 	t.Run("among", func(t *testing.T) {
 		t.Parallel()
-		q := analytics.SLOQuery{By: analytics.ByIntegration, Now: base, Among: []string{"slack-1", "it's none"}}
+		q := analytics.SLOQuery{By: model.ByIntegration, Now: base, Among: []string{"slack-1", "it's none"}}
 		report, err := store.SLO(t.Context(), q)
 		rows, burnErr := store.Burn(t.Context(), q)
 		if err != nil || burnErr != nil || len(report.Rows) != 1 || report.Rows[0].Key != "slack-1" || len(rows) != 1 || rows[0].Key != "slack-1" ||
@@ -370,12 +371,12 @@ func TestSLOByHand(t *testing.T) {
 	end("a minute ahead", event.Dead, 0, -time.Minute)
 	r := run(t, store, log, quick())
 	r.reaches(t, 14, time.Minute)
-	report, err := store.SLO(t.Context(), analytics.SLOQuery{By: analytics.ByVendor, Since: now.Add(-3 * time.Hour), Now: now})
+	report, err := store.SLO(t.Context(), analytics.SLOQuery{By: model.ByVendor, Since: now.Add(-3 * time.Hour), Now: now})
 	if err != nil || len(report.Rows) != 1 {
 		t.Fatalf("%+v, %v", report, err)
 	}
 	row := report.Rows[0]
-	if row.Key != "slack" || row.Tally != (analytics.Tally{Total: 8, Delivered: 5, Dead: 3, InTime: 2, Recovered: 1, Excluded: 3}) {
+	if row.Key != "slack" || row.Tally != (model.Tally{Total: 8, Delivered: 5, Dead: 3, InTime: 2, Recovered: 1, Excluded: 3}) {
 		t.Errorf("row %+v", row)
 	}
 	near := func(what string, got, want float64) {
@@ -403,7 +404,7 @@ func TestNewSLI(t *testing.T) {
 		met         bool
 		left        float64
 	}{{0, 0, true, 1}, {1000, 1000, true, 1}, {995, 1000, true, 0}, {990, 1000, false, -1}, {9975, 10_000, true, 0.5}} {
-		s := analytics.NewSLI(analytics.ForSuccess, analytics.Tally{Total: c.total, Delivered: c.good})
+		s := model.NewSLI(model.ForSuccess, model.Tally{Total: c.total, Delivered: c.good})
 		if s.Met != c.met || math.Abs(s.BudgetLeft-c.left) > 1e-9 {
 			t.Errorf("%d of %d: %+v, want met %v and %v left", c.good, c.total, s, c.met, c.left)
 		}
@@ -413,31 +414,31 @@ func TestNewSLI(t *testing.T) {
 // Both windows must reach the threshold. Neither a past outage nor a brief spike counts as burning.
 func TestNewBurns(t *testing.T) {
 	t.Parallel()
-	of := func(total, delivered, inTime uint64) analytics.Tally {
-		return analytics.Tally{Total: total, Delivered: delivered, Dead: total - delivered, InTime: inTime}
+	of := func(total, delivered, inTime uint64) model.Tally {
+		return model.Tally{Total: total, Delivered: delivered, Dead: total - delivered, InTime: inTime}
 	}
 	for name, c := range map[string]struct {
-		in      map[time.Duration]analytics.Tally
+		in      map[time.Duration]model.Tally
 		burning []string
 	}{
 		"nothing ended": {},
-		"7.2 % failed": {map[time.Duration]analytics.Tally{
+		"7.2 % failed": {map[time.Duration]model.Tally{
 			5 * time.Minute: of(100000, 92799, 92799), time.Hour: of(100000, 92799, 92799),
 		}, []string{"success 5m0s"}},
-		"somewhat less": {map[time.Duration]analytics.Tally{
+		"somewhat less": {map[time.Duration]model.Tally{
 			5 * time.Minute: of(100000, 92799, 92799), time.Hour: of(100000, 92801, 92801),
 		}, nil},
-		"over":       {map[time.Duration]analytics.Tally{5 * time.Minute: of(100, 100, 100), time.Hour: of(1000, 500, 500)}, nil},
-		"just begun": {map[time.Duration]analytics.Tally{5 * time.Minute: of(100, 50, 50), time.Hour: of(100000, 99950, 99950)}, nil},
-		"late":       {map[time.Duration]analytics.Tally{30 * time.Minute: of(100, 100, 93), 6 * time.Hour: of(1000, 1000, 930)}, []string{"latency 30m0s"}},
-		"for days": {map[time.Duration]analytics.Tally{
+		"over":       {map[time.Duration]model.Tally{5 * time.Minute: of(100, 100, 100), time.Hour: of(1000, 500, 500)}, nil},
+		"just begun": {map[time.Duration]model.Tally{5 * time.Minute: of(100, 50, 50), time.Hour: of(100000, 99950, 99950)}, nil},
+		"late":       {map[time.Duration]model.Tally{30 * time.Minute: of(100, 100, 93), 6 * time.Hour: of(1000, 1000, 930)}, []string{"latency 30m0s"}},
+		"for days": {map[time.Duration]model.Tally{
 			30 * time.Minute: of(100, 100, 100), 6 * time.Hour: of(1000, 989, 989), 72 * time.Hour: of(10000, 9940, 9895),
 		}, []string{"success 6h0m0s", "latency 6h0m0s"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			in := func(w time.Duration) analytics.Tally { return c.in[w] }
-			all := analytics.NewBurns(in)
+			in := func(w time.Duration) model.Tally { return c.in[w] }
+			all := model.NewBurns(in)
 			if want := burns(in); !reflect.DeepEqual(all, want) {
 				t.Errorf("burns %+v, want %+v", all, want)
 			}

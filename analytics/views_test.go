@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // planned is a delivery for which a test writes records.
@@ -88,7 +89,7 @@ func TestReplaysChangeTheState(t *testing.T) {
 	}
 	for want, q := range map[string]analytics.DeliveryQuery{
 		"[bounced:1 failed:1 superseded:0 running:0 failed:0]": {Outcome: event.Dead},
-		"[superseded:0 running:0 failed:0]":                    {Outcome: event.Dead, Page: analytics.Page{Until: due.Add(time.Minute)}},
+		"[superseded:0 running:0 failed:0]":                    {Outcome: event.Dead, Page: model.Page{Until: due.Add(time.Minute)}},
 		"[twice:2 twice:1 twice:0]":                            {ID: "twice"},
 	} {
 		if got := fmt.Sprint(found(q)); got != want {
@@ -204,23 +205,23 @@ func TestAnalystsQuestions(t *testing.T) {
 	log.append(fortnight(now)...)
 	recordLog(t, store, log)
 	start := now.AddDate(0, 0, 3)
-	wedding := func(guests *int64, people []analytics.Participant, ids ...string) *analytics.Wedding {
-		return &analytics.Wedding{
+	wedding := func(guests *int64, people []model.Participant, ids ...string) *model.Wedding {
+		return &model.Wedding{
 			Key: ids[0], IDs: ids, Venue: "Orangery", Guests: guests, Status: "planned",
 			Start: start.Format(time.RFC3339), StartsAt: start, OverAt: start.Add(6 * time.Hour), Participants: people,
 		}
 	}
-	person := func(id, name, state string, answered *time.Time) analytics.Participant {
-		return analytics.Participant{ID: id, Supplier: "supplierId=" + id, Name: name, Role: "florist", State: state, Confirmed: answered != nil, AnsweredAt: answered}
+	person := func(id, name, state string, answered *time.Time) model.Participant {
+		return model.Participant{ID: id, Supplier: "supplierId=" + id, Name: name, Role: "florist", State: state, Confirmed: answered != nil, AnsweredAt: answered}
 	}
 	monday := now.AddDate(0, 0, -2)
 	replacement := person("s2", "Ida", "confirmed", new(monday.Add(10*time.Minute)))
 	replacement.JoinedAt = monday.Add(-time.Hour)
 	copyWeddings(t, store,
-		wedding(new(int64(80)), []analytics.Participant{
+		wedding(new(int64(80)), []model.Participant{
 			person("s1", "Rosa", "confirmed", new(monday.Add(90*time.Minute))), replacement,
 		}, "w6", "c6"),
-		wedding(nil, []analytics.Participant{person("s1", "Rosa", "delivered", nil), person("s3", "Uwe", "unreachable", nil)}, "c7"))
+		wedding(nil, []model.Participant{person("s1", "Rosa", "delivered", nil), person("s3", "Uwe", "unreachable", nil)}, "c7"))
 
 	if err := store.CopyIntegrations(t.Context(), map[string]analytics.Integration{"slack": {Name: "Team chat"}}); err != nil {
 		t.Fatal(err)

@@ -9,33 +9,13 @@ import (
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
+
+	"github.com/wedsync/wedsync/analytics/model"
 )
-
-// Wedding is the copy of a wedding. The views in schema/additions.sql describe its fields.
-type Wedding struct {
-	Key                                  string   // identifies the stored record
-	IDs                                  []string // its ID, followed by its aliases
-	Agency, Couple, Venue, Status, Start string
-	Guests                               *int64
-	Postponed                            bool
-	StartsAt, OverAt                     time.Time // ignored if Start is empty
-	Participants                         []Participant
-}
-
-// Participant is a person who works on a Wedding.
-type Participant struct {
-	ID, Supplier, Name, Role, State, Reason string
-	Confirmed                               bool
-	AnsweredAt                              *time.Time
-	JoinedAt                                time.Time // zero if it is unknown
-}
-
-// WeddingScan calls found with each stored wedding, and stops at its first error.
-type WeddingScan func(ctx context.Context, found func(*Wedding) error) error
 
 // CopyWeddings copies the weddings, and then deletes the earlier copies on every replica. No two calls on one database
 // may overlap. It does nothing until the table is migrated.
-func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
+func (s *Store) CopyWeddings(ctx context.Context, scan model.WeddingScan) error {
 	if missing, err := s.lacksCauses(ctx); missing || err != nil {
 		return err
 	}
@@ -52,12 +32,8 @@ const (
 	keysPerDeletion = 5000
 )
 
-// WeddingChanges gets the keys of the copied weddings and the time of the oldest copy. It returns the keys whose copies may
-// be outdated, and calls found with their weddings that still exist.
-type WeddingChanges func(ctx context.Context, copied []string, since time.Time, found func(*Wedding) error) (outdated []string, err error)
-
 // RecopyWeddings replaces or deletes the outdated copies. See [Store.CopyWeddings] for the conditions.
-func (s *Store) RecopyWeddings(ctx context.Context, changes WeddingChanges) error {
+func (s *Store) RecopyWeddings(ctx context.Context, changes model.WeddingChanges) error {
 	if missing, err := s.lacksCauses(ctx); missing || err != nil {
 		return err
 	}
@@ -70,7 +46,7 @@ func (s *Store) RecopyWeddings(ctx context.Context, changes WeddingChanges) erro
 		return nil
 	}
 	now := time.Now()
-	if err := s.insertWeddings(ctx, now, func(ctx context.Context, found func(*Wedding) error) (err error) {
+	if err := s.insertWeddings(ctx, now, func(ctx context.Context, found func(*model.Wedding) error) (err error) {
 		outdated, err = changes(ctx, copied, since, found)
 		return err
 	}); err != nil {
@@ -94,10 +70,10 @@ func hasKey(keys []string) string {
 	return "left(hex(SHA256(key)), 32) IN (" + strings.Join(hashes, ",") + ")"
 }
 
-func (s *Store) insertWeddings(ctx context.Context, now time.Time, scan WeddingScan) error {
+func (s *Store) insertWeddings(ctx context.Context, now time.Time, scan model.WeddingScan) error {
 	const columns = "copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people, joined"
 	return insertRows(ctx, s.conn, "wedding_copies", columns, "weddings", uniqueSuffix(), func(out driver.Batch) error {
-		return scan(ctx, func(w *Wedding) error {
+		return scan(ctx, func(w *model.Wedding) error {
 			people, joined := make([][]any, len(w.Participants)), map[string]time.Time{}
 			for i, p := range w.Participants {
 				people[i] = []any{p.ID, p.Supplier, p.Name, p.Role, p.State, p.Reason, p.Confirmed, p.AnsweredAt}

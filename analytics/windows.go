@@ -10,6 +10,7 @@ import (
 
 	"github.com/ClickHouse/clickhouse-go/v2"
 
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/queries"
 	"github.com/wedsync/wedsync/cluster/job"
 )
@@ -41,43 +42,47 @@ func windowStep(window time.Duration) time.Duration {
 type groups struct {
 	windows []time.Duration // ascending
 	mu      sync.Mutex
-	tallies map[string][]Tally // one tally per window
+	tallies map[string][]model.Tally // one tally per window
 	late    lateCounts
 	others  uint64 // number of groups omitted because they have more error budget left
 }
 
 // finished returns a group's tally in a window, without pending deliveries.
-func (g *groups) finished(key string, window time.Duration) Tally {
+func (g *groups) finished(key string, window time.Duration) model.Tally {
 	if in := g.tallies[key]; in != nil {
-		return in[slices.Index(g.windows, window)].withRecoveries()
+		return withRecoveries(in[slices.Index(g.windows, window)])
 	}
-	return Tally{}
+	return model.Tally{}
 }
 
 // standing returns a group's standing in a window that starts at from.
-func (g *groups) standing(key string, window time.Duration, from time.Time) Standing {
+func (g *groups) standing(key string, window time.Duration, from time.Time) model.Standing {
 	t := g.finished(key, window)
 	t.Waiting = g.late.since(key, from)
-	return NewStanding(t)
+	return model.NewStanding(t)
 }
 
 // burning returns a group's tallies for burn rates. Each includes all late pending deliveries, so that an alert lasts as long as its outage.
-func (g *groups) burning(key string) func(window time.Duration) Tally {
-	return SLOQuery{Late: g.late.all}.WithLate(key, func(window time.Duration) Tally { return g.finished(key, window) })
+func (g *groups) burning(key string) func(window time.Duration) model.Tally {
+	return func(window time.Duration) model.Tally {
+		t := g.finished(key, window)
+		t.Waiting = g.late.all[key]
+		return t
+	}
 }
 
 // add adds t to a group's tallies, using the weight of each window.
-func (g *groups) add(key string, windows []time.Duration, in weights, t Tally) {
+func (g *groups) add(key string, windows []time.Duration, in weights, t model.Tally) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	all := g.tallies[key]
 	if all == nil {
-		all = make([]Tally, len(g.windows))
+		all = make([]model.Tally, len(g.windows))
 		g.tallies[key] = all
 	}
 	for i, w := range windows {
 		if in[i] != 0 {
-			all[slices.Index(g.windows, w)].addTimes(t, in[i])
+			addTimes(&all[slices.Index(g.windows, w)], t, in[i])
 		}
 	}
 }
@@ -88,7 +93,7 @@ func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) 
 		return s.countOwner(ctx, row, windows)
 	}
 	windows = slices.Compact(slices.Sorted(slices.Values(windows)))
-	g := &groups{windows: windows, tallies: map[string][]Tally{}}
+	g := &groups{windows: windows, tallies: map[string][]model.Tally{}}
 	var err error
 	if q.Filtered() {
 		q.Worst = 0
@@ -123,13 +128,13 @@ func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) 
 	}
 	for key := range g.late.all {
 		if g.tallies[key] == nil && (q.Worst == 0 || slices.Contains(q.Among, key)) {
-			g.tallies[key] = make([]Tally, len(g.windows)) // the group has only pending deliveries
+			g.tallies[key] = make([]model.Tally, len(g.windows)) // the group has only pending deliveries
 		}
 	}
 	if q.burnOnly || q.Filtered() {
 		return g, nil
 	}
-	return g, s.eachMargin(ctx, q, func(key string, _ time.Time, t Tally) {
+	return g, s.eachMargin(ctx, q, func(key string, _ time.Time, t model.Tally) {
 		if g.tallies[key] != nil {
 			g.add(key, []time.Duration{q.period()}, weights{-1}, t)
 		}
@@ -141,15 +146,15 @@ func (s *Store) countPart(ctx context.Context, q SLOQuery, g *groups, windows []
 	b := newBlocks(q.Now, windows)
 	var key string
 	var part uint8
-	var t Tally
+	var t model.Tally
 	dest := []any{&key, &part, &t.Delivered, &t.Dead, &t.InTime, &t.Recovered, &t.Excluded}
 	return eachRow(with(ctx, b.parameters(q)), s.conn, b.within(queries.ByParts), dest, func() { g.add(key, windows, b.parts[part], t) })
 }
 
 // withRecoveries converts a rollup's counts to final outcomes: recovered deliveries move from Dead to Delivered.
-func (t Tally) withRecoveries() Tally {
+func withRecoveries(t model.Tally) model.Tally {
 	if max(t.Delivered, t.Dead, t.InTime, t.Recovered, t.Excluded) > math.MaxInt64 {
-		return Tally{} // a correction has outlived the rows that it corrects
+		return model.Tally{} // a correction has outlived the rows that it corrects
 	}
 	t.Total = t.Delivered + t.Dead
 	// During a rebuild, a correction can precede the rows that it corrects.
@@ -171,7 +176,7 @@ func (s *Store) worst(ctx context.Context, q SLOQuery, g *groups) ([]string, err
 		in[i] = part[0]
 	}
 	parameters["weights"] = numbers(in)
-	for _, o := range []Objective{ForSuccess, ForLatency} {
+	for _, o := range []model.Objective{model.ForSuccess, model.ForLatency} {
 		parameters[string(o)] = strconv.FormatFloat(o.Budget(), 'g', -1, 64)
 	}
 	late, err := lateTable(g.late, q.start())
@@ -181,7 +186,7 @@ func (s *Store) worst(ctx context.Context, q SLOQuery, g *groups) ([]string, err
 	ctx = clickhouse.Context(with(ctx, parameters), clickhouse.WithExternalTable(late))
 	keys, everybody := []string{}, uint64(0)
 	var key string
-	var t Tally
+	var t model.Tally
 	err = eachRow(ctx, s.conn, b.within(queries.Worst), []any{&key, &t.Delivered, &t.Dead, &t.InTime, &t.Recovered, &t.Excluded, &everybody}, func() {
 		keys = append(keys, key)
 		if slices.Contains(g.windows, period[0]) {
@@ -193,7 +198,7 @@ func (s *Store) worst(ctx context.Context, q SLOQuery, g *groups) ([]string, err
 }
 
 // addPrevious adds to each row its results in the previous period.
-func (s *Store) addPrevious(ctx context.Context, q SLOQuery, report *SLOReport) error {
+func (s *Store) addPrevious(ctx context.Context, q SLOQuery, report *model.SLOReport) error {
 	before := q.previous()
 	report.PreviousSince = before.Since.UTC()
 	if q.Worst > 0 {
@@ -211,4 +216,14 @@ func (s *Store) addPrevious(ctx context.Context, q SLOQuery, report *SLOReport) 
 		row.Previous = new(g.standing(row.Key, before.period(), before.start()))
 	}
 	return nil
+}
+
+// addTimes adds the counts of more to t, multiplied by times. A factor of -1 subtracts them.
+func addTimes(t *model.Tally, more model.Tally, times int8) {
+	n := uint64(int64(times)) // sums wrap around
+	t.Delivered += n * more.Delivered
+	t.Dead += n * more.Dead
+	t.InTime += n * more.InTime
+	t.Recovered += n * more.Recovered
+	t.Excluded += n * more.Excluded
 }

@@ -9,7 +9,7 @@ jobs:
     runs-on: ubuntu-latest
     strategy:
       fail-fast: false
-      matrix: {target: [lint, test, verify]}
+      matrix: {target: [lint, test verify]}
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4

@@ -27,7 +27,7 @@ jobs:
         env: {SIGNING_KEY: '${{ secrets.SIGNING_KEY }}'}
       - name: Publish the image, which the Helm chart names
         run: |
-          regctl=$(echo .tools/regctl-*)
+          regctl=$(echo ~/.cache/wedsync/*/regctl@*)
           printenv REGISTRY_TOKEN | $regctl registry login --user wedsync --pass-stdin
           for tag in "${GITHUB_REF_NAME#v}" latest; do $regctl image import "wedsync/wedsync:$tag" dist/*_image.tar; done
         env: {REGISTRY_TOKEN: '${{ secrets.REGISTRY_TOKEN }}'}

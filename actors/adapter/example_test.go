@@ -49,7 +49,7 @@ func ExampleConnection_Encode() {
 	_, err := connection(sims.StudioCloud).Encode(&other)
 	fmt.Println(errors.Is(err, contract.ErrUnsupported))
 	// Output:
-	// {"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill"}
+	// {"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill","client_name":"Ana & Ben","status":"planned","wedding_id":"c1"}
 	// true
 }
 

@@ -10,15 +10,15 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/clock"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
 
 // Common is the part of a node's configuration that its services share. It does not change after construction.
 type Common struct {
 	Node       string // this node's name
-	Journal    *journal.Journal
+	Journal    *logparts.Log
 	Registry   *registry.Registry
 	Router     *routing.Router
 	Clock      *clock.Clock // runs the timers and loops

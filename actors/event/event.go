@@ -69,6 +69,8 @@ type Event struct {
 	Current *WeddingSummary `json:"-"`
 	// EarlierNotes are those of a message's notes that were written before the cancellation or the reader's removal.
 	EarlierNotes []string `json:"-"`
+	// Composed is set if the event stands for a wedding's own message while the mappings are asked about it; see [Event.FromFacts].
+	Composed bool `json:"-"`
 	// Test marks a sample that is sent to test an integration. A message to a person says so.
 	Test bool `json:"-"`
 

@@ -167,3 +167,12 @@ type FailedDelivery struct {
 	Reason    string    `json:"reason"`
 	At        time.Time `json:"at"`
 }
+
+// ChannelUpdatePrefix begins the ID of an event for which [IsChannelUpdate] is true.
+const ChannelUpdatePrefix = "update-"
+
+// IsChannelUpdate reports whether a wedding has published an event to introduce, repair or remove itself on a participant's channel.
+// It is only for subscribers and matches no mapping, because each recipient gets its own introduction, repair and removal.
+func IsChannelUpdate(ev *Event) bool {
+	return ev.Source == SystemSource && strings.HasPrefix(ev.ID, ChannelUpdatePrefix)
+}

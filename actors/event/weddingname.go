@@ -107,7 +107,7 @@ type Intent struct {
 	Approved bool `json:"approved,omitempty"`
 	// Combine is set if the event is one of many, as in an import. People then get one message for all of them.
 	Combine bool `json:"combine,omitempty"`
-	// Together is set with Combine if the others are the events of the same edit, so that the wait can be short.
+	// Together makes a message wait briefly for the other events of the same edit. With Combine, that edit has several weddings.
 	Together bool `json:"together,omitempty"`
 	// Items has the new values of the facts that make up the run sheet. An empty value removes one.
 	Items map[string]string `json:"items,omitempty"`
@@ -115,8 +115,10 @@ type Intent struct {
 	Derived bool `json:"derived,omitempty"`
 	// Person is the ID of the signed-in person who made the edit, if any. Subscribers see it, so it is not her name.
 	Person string `json:"person,omitempty"`
-	// Relay is set if the event stands for a wedding's own update, reminder or removal.
+	// Relay is set if the event stands for a wedding's own introduction, repair, reminder or removal.
 	Relay *Relay `json:"relay,omitempty"`
+	// Cause is set if the wedding has published the event, to pass on what an event on another channel has changed.
+	Cause *Cause `json:"cause,omitempty"`
 	// Confirm is set if the change names who must confirm it. It is minor for everybody else.
 	Confirm *Audience `json:"confirm,omitempty"`
 	// Covering is set if the payload's notes explain the change. People whom that does not concern then get no message.
@@ -127,7 +129,7 @@ type Intent struct {
 	ChangedBy string `json:"changedBy,omitempty"`
 	// Declared is set if the product had declared that the event's type states facts.
 	Declared bool `json:"declared,omitempty"`
-	// Aside keeps a node of release 1.7 from reading facts in the event. It is set only during a rolling upgrade.
+	// Aside has no effect. Release 1.8 has stored it during a rolling upgrade, and the API still shows it.
 	Aside bool `json:"aside,omitempty"`
 	// Problems has, by fact, why an event that could not be refused does not change it.
 	Problems map[string]string `json:"problems,omitempty"`
@@ -145,6 +147,12 @@ type Relay struct {
 	Delivery    string  `json:"delivery"`
 	Kind        string  `json:"kind,omitempty"`   // see Delivery.Kind
 	Repeat      bool    `json:"repeat,omitempty"` // the delivery has no News
+}
+
+// FromFacts reports whether wedsync has built the event's payload from a wedding's facts, so that it has none of the product's own fields.
+func (ev *Event) FromFacts() bool {
+	edit := ev.Intent != nil && ev.Intent.Wedding != "" && ev.Origin == nil && !strings.HasPrefix(ev.Channel, ProposalsChannel)
+	return edit || ev.Composed
 }
 
 // OwnIntent returns the event's intent or, for a forwarded event, that of its original. It is zero if there is none.

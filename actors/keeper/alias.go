@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper/index"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // link gives the wedding the names in the product's statement. The result has a redirect if another wedding has
@@ -121,7 +121,7 @@ func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, ad
 		other = &wedding.Wedding{V: event.Version, ID: key}
 		other.Claim(n)
 	case other.AliasOf != k.id && (hasOtherIDs(other) || n.Kind == event.WeddingID):
-		return Result{}, journal.ErrConflict // it has changed since the search
+		return Result{}, stream.ErrConflict // it has changed since the search
 	}
 	other.AliasOf = k.id
 	revision, err := k.savePointer(ctx, other, stored.Revision)

@@ -64,9 +64,8 @@ type DueResult struct {
 
 	Content *event.Content `json:"content,omitempty"` // set if it may differ from the statement's
 
-	// For a person; see messaging.Verdict.
-	Unaffected bool      `json:"unaffected,omitempty"`
-	Deadline   time.Time `json:"deadline,omitzero"`
+	Unaffected bool      `json:"unaffected,omitempty"` // the event has nothing new for the recipient
+	Deadline   time.Time `json:"deadline,omitzero"`    // for a person; see messaging.Verdict
 }
 
 // maxPrivateWeddings limits the private copies of weddings that one owner has; if exceeded: further weddings are missing from the owner's calendar.
@@ -81,9 +80,15 @@ func (a *Apply) validate() error {
 
 // statements returns the statement of each copy.
 func (a *Apply) statements() []*facts.Statement {
-	all := []*facts.Statement{a.Statement}
+	first := *a.Statement
+	for _, due := range a.Dues {
+		if !due.Personal && due.Outcome == "" && len(due.To) == 1 && due.To[0].To != "" { // see Service.Addresses
+			first.Forwards = append(first.Forwards, due.To[0].To)
+		}
+	}
+	all := []*facts.Statement{&first}
 	for _, c := range a.Others {
-		all = append(all, restate(a.Statement, c.Seq, c.Channel, c.ChannelOwner))
+		all = append(all, restate(&first, c.Seq, c.Channel, c.ChannelOwner))
 	}
 	return all
 }
@@ -109,9 +114,10 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	}
 	statements := a.statements()
 	// Most events without facts only need the wedding for the text of their messages.
-	reads := k.exists() && !slices.ContainsFunc(statements, k.Intake().changesWedding)
+	reads := k.exists() && (s.PassedOn || !slices.ContainsFunc(statements, k.Intake().changesWedding))
+	repeats := collect.Map(statements, k.w.ChannelUpdates().MayRepeat)
 	if !k.exists() {
-		if a.Resend != nil || !slices.ContainsFunc(statements, k.worthCreating) {
+		if a.Resend != nil || s.PassedOn || !slices.ContainsFunc(statements, k.worthCreating) {
 			return Result{NotFound: true}, nil
 		}
 		if stale, err := k.predatesDeletion(ctx, s, name); stale || err != nil {
@@ -132,26 +138,29 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 		k.mergeUnlessPatched(ctx, statements)
 		k.w.Predates(k.knownGaps(), time.UnixMicro(s.Stamp.Accepted))
 	}
+	if a.Resend == nil {
+		k.noteRouted(statements)
+	}
 	result.Summary = k.w.Snapshot().Summary(k.w.Interpret(s))
 	result.RecordKey = k.w.RecordKey()
 	result.Looping = a.detectLoop(k)
 	dir := k.Directory()
-	result.Dues = a.registerAll(k, dir, s, a.Dues, &result)
+	result.Dues = a.registerAll(k, dir, s, repeats[0], a.Dues, &result)
 	for i, c := range a.Others {
-		result.Others = append(result.Others, a.registerAll(k, dir, statements[1+i], c.Dues, &result))
+		result.Others = append(result.Others, a.registerAll(k, dir, statements[1+i], repeats[1+i], c.Dues, &result))
 	}
 	if k.w.Recovery.Delays(time.UnixMicro(s.Stamp.Accepted)) { // the deliveries may have been sent after the backup
 		k.w.Recipients.Doubt()
 	}
-	k.mustSave = k.mustSave || !reads
+	k.mustSave = k.mustSave || !reads || s.PassedOn && a.hasDues()
 	if k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
 		result.Renamed = k.w.ID
 	}
 	return result, nil
 }
 
-// registerAll notes the deliveries of one copy, and adds any corrections to result.
-func (a *Apply) registerAll(k *Keeper, dir *Directory, stated *facts.Statement, dues []Due, result *Result) (all []DueResult) {
+// registerAll notes the deliveries of one copy, and adds any corrections to result. For mayRepeat, see [wedding.ChannelUpdates.MayRepeat].
+func (a *Apply) registerAll(k *Keeper, dir *Directory, stated *facts.Statement, mayRepeat bool, dues []Due, result *Result) (all []DueResult) {
 	s := k.w.Interpret(stated)
 	whole := s.Content(k.id)
 	for _, due := range dues {
@@ -171,7 +180,10 @@ func (a *Apply) registerAll(k *Keeper, dir *Directory, stated *facts.Statement, 
 		isMessage := due.Personal && found.Admitted && due.Outcome == ""
 		carriesNote := isMessage && len(s.Details) > 0 && a.Replay == "" && a.Resend == nil
 		tracked := len(s.Facts) > 0 || carriesNote
+		isNew := a.Resend == nil && a.Replay == "" && due.Outcome == ""
 		switch {
+		case mayRepeat && isNew && k.w.ChannelUpdates().SkipRepeat(due.To, due.Personal, s, content):
+			found.Unaffected = true
 		case !tracked:
 		case a.Replay != "":
 			result.Corrections = append(result.Corrections, k.replay(a, due, content)...)

@@ -15,8 +15,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 	"github.com/wedsync/wedsync/cluster/progress"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // missed adds events to the backlog, because their wedding could not be updated.
@@ -171,7 +172,7 @@ func (c *catchUp) findUnfinished(ctx context.Context, backlog progress.Backlog) 
 		}
 	}
 	for after := uint64(0); ; {
-		page, err := c.Journal.DeadLetters(ctx, journal.DeadQuery{After: after, Limit: replayPage})
+		page, err := c.Journal.DeadLetters(ctx, workqueue.DeadQuery{After: after, Limit: replayPage})
 		if err != nil || len(page) == 0 {
 			return err
 		}
@@ -201,7 +202,7 @@ func (c *catchUp) page(ctx context.Context, span progress.Span) (end uint64, err
 		}
 		pending, err := c.apply(ctx, ev, span.Cause)
 		switch {
-		case errors.Is(err, journal.ErrTooLarge), errors.Is(err, errAliasLoop): // it must not hold up other weddings
+		case errors.Is(err, stream.ErrTooLarge), errors.Is(err, errAliasLoop): // it must not hold up other weddings
 			if keep = append(keep, progress.Span{From: ev.Seq, To: ev.Seq, Cause: progress.Stuck}); span.Cause != progress.Stuck {
 				c.Log.Error().Err(err).Uint64("seq", ev.Seq).Str("channel", ev.Channel).Msg("cannot add the event to its wedding; keeping it in the backlog")
 			}
@@ -222,7 +223,7 @@ func (c *catchUp) page(ctx context.Context, span progress.Span) (end uint64, err
 // apply adds one event to its wedding, and reports whether any of its deliveries is pending.
 func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cause) (pending bool, err error) {
 	st := c.Statement(ev)
-	if st == nil || !c.Intake().Needed(st, nil) {
+	if st == nil || !c.Intake().Needed(ev, st, nil) {
 		return false, nil
 	}
 	st.Quiet = cause == progress.Earlier || cause == progress.Settling

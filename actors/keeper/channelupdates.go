@@ -1,68 +1,145 @@
 package keeper
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/times"
-	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
-	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
 
-// The Keeper appends the updates of the participants' channels itself, so that no patch comes between reading a value and publishing it.
-// Release 1.7 would route them to recipients who have them already, so the channels get none while it runs.
+// The Keeper appends the updates of the channels itself, so that no patch comes between reading a value and publishing it. A change
+// is stored before it is passed on, so whoever routes those events finds it in the wedding.
 
-// channelRetry is the pause after the log has refused a wedding's updates.
-const channelRetry = 5 * time.Second
+const (
+	// channelRetry is the pause after the log has refused a wedding's updates.
+	channelRetry = 5 * time.Second
+	// routingCheck is how long a wedding waits for one of its events to be routed, before it asks the log whether that has happened.
+	// The event may have been erased, or routed while the wedding was unavailable. The waits between further checks double.
+	routingCheck = 5 * time.Second
+	// longestRoutingWait is how long after its last change a wedding makes its repairs although a channel is still behind.
+	longestRoutingWait = 10 * time.Minute
+)
 
-// mayUpdateChannels reports whether every running node knows the updates.
-func (s *Service) mayUpdateChannels() bool {
-	return s.Registry.Upgrade().Require(upgrade.After475938d1, "") == nil
-}
-
-// updateChannels publishes the updates that are due on the participants' channels.
+// updateChannels publishes the updates that are due, and stops waiting for the events that will not be routed any more.
 func (k *Keeper) updateChannels(ctx context.Context) error {
-	now, rules := k.Now(), k.w.ChannelUpdates()
-	if len(k.w.Lags) > 0 && !k.mayUpdateChannels() {
-		k.w.Lags = nil
+	if len(k.w.Unrouted) > 0 && !k.Now().Before(k.checkRoutingAt) {
+		if err := k.checkRouting(ctx); err != nil {
+			return err
+		}
 	}
-	removing := slices.ContainsFunc(k.w.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeChannel })
-	if removing || now.Before(k.retryChannelsAt) { // a participant's return must follow the removal
-		return nil
+	if next := k.w.ChannelUpdates().NextAt(); !next.IsZero() && !next.After(k.Now()) {
+		if err := k.verify(ctx); err != nil {
+			return err
+		}
 	}
-	updates := rules.Due(now)
-	if len(updates) == 0 {
-		return nil
-	}
-	if err := k.verify(ctx); err != nil {
-		return err
-	}
-	events := collect.Map(updates, func(u wedding.ChannelUpdate) *event.Event {
-		ev := k.channelEvent(k.w, u)
-		ev.Bulk = k.inBulkWork()
-		return ev
-	})
-	appended, err := k.Journal.AppendAll(ctx, events)
-	if err != nil { // the other commands that share this write must not fail
-		k.Log.Warn().Err(err).Str("wedding", facts.PublicID(k.w.ID)).Msg("cannot publish updates on the participants' channels; retrying")
-		k.retryChannelsAt = k.Now().Add(channelRetry)
-	}
-	for i, at := range appended {
-		rules.Published(updates[i], at.Seq)
-	}
-	k.mustSave = true
+	k.publishUpdates(ctx)
 	return nil
 }
 
-// scheduleChannels sets the timer for the next update on a participant's channel.
+// checkRouting notes how far the channels with the wedding's unrouted events have been routed.
+func (k *Keeper) checkRouting(ctx context.Context) error {
+	waited := k.Now().Sub(k.w.Changed)
+	if waited > longestRoutingWait {
+		k.w.Unrouted = nil
+	}
+	for channel, seq := range k.w.Unrouted {
+		oldest, err := k.Journal.Routing.Unrouted(ctx, []string{channel}, 1)
+		if err != nil {
+			return err
+		}
+		if len(oldest) == 0 || oldest[0].Seq > seq {
+			k.w.ChannelUpdates().RoutedUpTo(channel, seq)
+		}
+	}
+	k.checkRoutingAt = k.Now().Add(max(routingCheck, waited))
+	return nil
+}
+
+// publishUpdates publishes the updates that are due. The wedding in memory must be current. If the log fails, they stay due, because
+// the other commands that share the write must not fail.
+func (k *Keeper) publishUpdates(ctx context.Context) {
+	if k.Now().Before(k.retryChannelsAt) {
+		return
+	}
+	updates, events, err := k.dueEvents(k.w, k.Now(), func(cause event.Stamp) (*event.Event, error) { return k.Journal.EventAt(ctx, cause.Seq) })
+	if err == nil && len(events) > 0 {
+		err = k.appendUpdates(ctx, updates, events)
+	}
+	if err != nil {
+		k.Log.Warn().Err(err).Str("wedding", facts.PublicID(k.w.ID)).Msg("cannot publish updates on the wedding's channels; retrying")
+		k.retryChannelsAt = k.Now().Add(channelRetry)
+	}
+	for i, ev := range events {
+		if ev.Seq == 0 {
+			continue
+		}
+		k.w.ChannelUpdates().Published(updates[i], ev.Seq)
+		k.dirty = true
+		if updates[i].Cause.Seq != 0 && k.reportsRouting(ev) {
+			k.awaitRouting(ev.Channel, ev.Seq)
+		}
+	}
+}
+
+// appendUpdates appends the events of some updates, and sets the position of each that is in the log.
+func (k *Keeper) appendUpdates(ctx context.Context, updates []wedding.ChannelUpdate, events []*event.Event) error {
+	for i, ev := range events {
+		switch cause := updates[i].Cause; {
+		case cause.Seq == 0:
+			ev.Bulk = k.inBulkWork()
+		case k.Now().Sub(ev.AcceptedAt) > layout.DedupWindow/2: // a crash may have interrupted it, and the log may have forgotten the ID
+			earlier, err := k.findPassedOn(ctx, ev.Channel, ev.Intent.Cause.ID, cause)
+			if err != nil {
+				return err
+			}
+			if same := collect.First(earlier, func(other *event.Event) bool { return other.ID == ev.ID }); same != nil {
+				ev.Seq = same.Seq
+			}
+		}
+	}
+	missing := collect.Filter(events, func(ev *event.Event) bool { return ev.Seq == 0 })
+	if len(missing) == 0 {
+		return nil
+	}
+	appended, err := k.Journal.AppendAll(ctx, missing)
+	for i, at := range appended {
+		missing[i].Seq = at.Seq
+	}
+	return err
+}
+
+// reportsRouting reports whether routing an event that passes on a change involves its wedding. The copies of an event wait for
+// each other, so all of them do.
+func (s *Service) reportsRouting(ev *event.Event) bool {
+	return ev.Copies > 1 || len(s.Registry.Resolve(ev)) > 0
+}
+
+// awaitRouting holds back the repairs of a channel's recipients until the wedding's event at a position has been routed.
+func (k *Keeper) awaitRouting(channel string, seq uint64) {
+	k.w.ChannelUpdates().AwaitRouting(channel, seq)
+	k.checkRoutingAt = k.Now().Add(routingCheck)
+}
+
+// noteRouted notes that the copies of an event are being routed. The comparison may have been waiting for them.
+func (k *Keeper) noteRouted(statements []*facts.Statement) {
+	awaited := false
+	for _, s := range statements {
+		awaited = k.w.ChannelUpdates().Routed(s) || awaited
+	}
+	if due := k.w.Due; awaited {
+		k.reschedule()
+		k.dirty, k.mustSave = true, k.mustSave || !k.w.Due.Equal(due)
+	}
+}
+
+// scheduleChannels sets the timer for the next update on a channel.
 func (k *Keeper) scheduleChannels() {
 	if next := k.w.ChannelUpdates().NextAt(); !next.IsZero() {
 		k.wakeBy(times.Later(next, k.retryChannelsAt))
@@ -71,9 +148,6 @@ func (k *Keeper) scheduleChannels() {
 
 // removalEvents returns the events that take some participants off a wedding on their channels.
 func (k *Keeper) removalEvents(w *wedding.Wedding, leaving []team.Participant) (events []*event.Event) {
-	if len(leaving) == 0 || !k.mayUpdateChannels() {
-		return nil
-	}
 	for i := range leaving {
 		for _, u := range w.ChannelUpdates().Removal(&leaving[i], k.Now()) {
 			events = append(events, k.channelEvent(w, u))
@@ -89,32 +163,12 @@ func (k *Keeper) queueRemovals(events []*event.Event) {
 	}
 }
 
-// channelEvent returns the event of an update.
+// channelEvent returns the event of an update without a cause; see [event.IsChannelUpdate].
 func (s *Service) channelEvent(w *wedding.Wedding, u wedding.ChannelUpdate) *event.Event {
-	id, now := routing.ChannelUpdatePrefix+u.ID, s.Now().UTC()
+	id, now := event.ChannelUpdatePrefix+u.ID, s.Now().UTC()
 	return &event.Event{
 		V: event.Version, ID: id, Channel: u.Channel, Type: u.Type, Payload: u.Payload, OccurredAt: now, AcceptedAt: now,
 		Source: event.SystemSource, CorrelationID: id, WeddingID: facts.PublicID(w.ID), Undated: u.Undated,
 		Intent: &event.Intent{Wedding: w.Name().String(), Repeats: u.Repeats, Derived: u.Derived},
 	}
-}
-
-// SentStatement is like Statement, for an event that is being delivered. An update on a participant's channel changes no wedding, but
-// its delivery repeats the wedding's values.
-func (s *Service) SentStatement(ev *event.Event) *facts.Statement {
-	if routing.IsChannelUpdate(ev) && !routing.IsChannelRemoval(ev) {
-		ev = new(*ev)
-		ev.Source, ev.Author = "api", map[string]string{}
-	}
-	return s.Statement(ev)
-}
-
-// isUndoneRemoval reports whether an event is the removal of a participant who has returned since.
-func (s *Service) isUndoneRemoval(ev *event.Event, r Routed) bool {
-	if !routing.IsChannelRemoval(ev) {
-		return false
-	}
-	channelOwner, _ := s.Registry.Owners.Of(ev.Channel)
-	e := s.Index.Lookup(cmp.Or(ev.OwnIntent().Wedding, ev.WeddingID))
-	return e != nil && e.Admits(s.Router.OwnerReached(r.Match, channelOwner, true))
 }

@@ -1,16 +1,13 @@
 package keeper_test
 
 import (
-	"errors"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper"
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // run sends a command to the wedding c1, through a Keeper that has just loaded it.
@@ -54,30 +51,4 @@ func TestAnUpdateIsNotPublishedAgainIfItsSaveIsLost(t *testing.T) {
 	o.now = o.now.Add(time.Minute)
 	o.run(&keeper.Wake{})
 	o.wantFloristsEvents(1)
-}
-
-func TestChannelsGetNoUpdatesBesideAnEarlierRelease(t *testing.T) {
-	t.Parallel()
-	o := newOldWedding(t)
-	key, err1 := registry.GenerateKey()
-	sealer, err2 := registry.NewSealer(key)
-	store, err3 := o.Journal.KV(t.Context(), "answers") // it has no records of a registry
-	o.must(errors.Join(err1, err2, err3))
-	gate := upgrade.NewGate(func() []upgrade.Node { return []upgrade.Node{{Name: "elm", Level: upgrade.AfterA8549827}} })
-	reg, err := registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: store, Secrets: store}, Sealer: sealer, Upgrade: gate})
-	o.must(err)
-	t.Cleanup(reg.Close)
-	o.Registry = reg
-
-	o.hireFlorist()
-	o.run(&keeper.Wake{})
-	o.run(&keeper.RemoveParticipant{ID: "flo"})
-	w, err := o.At(t.Context(), "c1")
-	o.must(err)
-	for _, n := range w.Notices {
-		if n.Event != nil {
-			t.Errorf("the wedding would publish %s", n.Event.Type)
-		}
-	}
-	o.wantFloristsEvents(0)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // largestWedding returns a wedding that has reached every limit, with text that does not compress. Each recipient has
@@ -90,6 +91,7 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 
 func TestLargestWeddingFits(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	now := time.Date(2027, 2, 1, 9, 0, 0, 0, time.UTC)
 	store, w := keepertest.ServiceWithOneWedding(t, &now, "").Journal.Weddings(), largestWedding(t, now)
 	saved, err1 := keeper.Encode(w)

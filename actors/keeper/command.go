@@ -64,6 +64,7 @@ var commands = newCatalog(
 	// Maintenance.
 	declare("import", creates, whole[Import]),
 	declare("scrub", saves, whole[Scrub]),
+	declare("forgetErased", visits, func(c *ForgetErased) any { return &c.Erased }),
 	declare("yield", saves, func(c *Yield) any { return &c.Name }),
 	declare("repair", saves, func(c *Repair) any { return &c.Changes }),
 	declare("prune", saves, noArguments[Prune]),

@@ -109,6 +109,9 @@ func restate(first *facts.Statement, seq uint64, channel string, owner facts.Own
 	own.Channel = channel
 	own.ChannelOwner = owner
 	own.Facts = restamp(first.Facts, first.Repeated)
+	if first.PassedOn { // see facts.Statement.Read
+		own.Facts = restamp(first.Facts, nil)
+	}
 	own.Proposed = restamp(first.Proposed, nil)
 	own.Details = restamp(first.Details, nil)
 	return &own

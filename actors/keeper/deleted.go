@@ -9,7 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // deletionsBucket remembers deleted weddings for as long as webhooks' IDs, which covers the senders' retries.
@@ -29,7 +30,7 @@ type Deletion struct {
 
 // Deletions remembers the weddings that were deleted in the last days.
 type Deletions struct {
-	journal *journal.Journal
+	journal *logparts.Log
 	now     func() time.Time
 }
 
@@ -55,7 +56,7 @@ func (ds Deletions) Last(ctx context.Context, name event.WeddingName) (*Deletion
 		return nil, err
 	}
 	stored, err := bucket.Get(ctx, deletionKey(name))
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err

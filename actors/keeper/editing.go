@@ -45,7 +45,7 @@ type DismissConflict struct {
 func (c *DismissConflict) validate() error { return requireID("fact", c.Fact) }
 
 func (c *DismissConflict) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	return Result{NotFound: !k.w.Conflicts().Dismiss(c.Fact)}, nil
+	return Result{NotFound: !k.w.Conflicts().Reject(k.Directory(), c.Fact, k.Now())}, nil
 }
 
 // SetImported stores the checksums of an import.

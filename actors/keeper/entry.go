@@ -6,13 +6,13 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/keeper/index"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // restoreEntry takes back an index entry if the store has refused its wedding, so that lists do not show unsaved values.
 func (k *Keeper) restoreEntry(ctx context.Context, entry []byte, cause error) error {
-	conflict := errors.Is(cause, journal.ErrConflict)
-	noRoom := errors.Is(cause, journal.ErrFull) || errors.Is(cause, journal.ErrTooLarge)
+	conflict := errors.Is(cause, stream.ErrConflict)
+	noRoom := errors.Is(cause, stream.ErrFull) || errors.Is(cause, stream.ErrTooLarge)
 	if !conflict && (k.stored == nil || !noRoom) {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (mt Maintainer) checkSuspects(ctx context.Context) {
 		if err != nil { // the request that raised the suspicion has reported the cause
 			mt.s.suspectEntry(key)
 		}
-		if errors.Is(err, journal.ErrUnavailable) {
+		if errors.Is(err, stream.ErrUnavailable) {
 			return
 		}
 	}

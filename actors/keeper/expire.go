@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper/index"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const (
@@ -56,7 +56,7 @@ func (mt Maintainer) sweep(ctx context.Context) error {
 		return err
 	}
 	for _, e := range mt.s.Index.Find(wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Expired(mt.s.Now()) }}) {
-		if _, err = store.Get(ctx, e.Key); errors.Is(err, journal.ErrNotFound) { // the entry was stored, but its wedding was not
+		if _, err = store.Get(ctx, e.Key); errors.Is(err, stream.ErrNotFound) { // the entry was stored, but its wedding was not
 			err = store.Delete(ctx, e.Key)
 		}
 		if err != nil {
@@ -71,12 +71,11 @@ func (mt Maintainer) sweep(ctx context.Context) error {
 
 func (mt Maintainer) sweepWedding(ctx context.Context, id string, data []byte) (expired bool, err error) {
 	w, err := Decode(data)
-	w.StoredAs(id)
 	switch {
 	case err != nil:
 		err = mt.rebuild(ctx, id)
 	case w.AliasOf != "":
-		if _, err = mt.s.Journal.Weddings().Get(ctx, w.AliasOf); errors.Is(err, journal.ErrNotFound) {
+		if _, err = mt.s.Journal.Weddings().Get(ctx, w.AliasOf); errors.Is(err, stream.ErrNotFound) {
 			err = mt.s.Journal.Weddings().Delete(ctx, id)
 		} else if err == nil && mt.s.Index.At(id) != nil {
 			err = mt.s.Journal.Weddings().SaveEntry(ctx, id, []byte(index.AliasEntry))

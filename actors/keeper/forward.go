@@ -21,12 +21,12 @@ func Forward(r Routed, ev *event.Event, st *facts.Statement) {
 	}
 }
 
-// ToParticipants addresses the call for a delivery to the participants, as the wedding is now. If the event reaches none of them, it
-// returns the reason instead.
+// ToParticipants addresses the call for a delivery to the participants, as the wedding is now and after its earlier events. If the event
+// reaches none of them, it returns the reason instead.
 func (s *Service) ToParticipants(ctx context.Context, d *event.Delivery, call *event.Call) (skipped string, err error) {
 	ev := call.Event
 	ev.Channel = d.Channel
-	w, err := s.weddingOf(ctx, ev)
+	w, err := s.weddingOf(ctx, ev, d.EventSeq)
 	if err != nil {
 		return "", err
 	}
@@ -65,19 +65,43 @@ func (pv Previewer) Participants(ctx context.Context, match registry.Match, d *e
 	return call.Channels, skipped, err
 }
 
-// weddingOf returns the stored wedding that a forwarded event is about, or nil. It also returns nil if the original's author is an
-// owner who does not belong to that wedding. A guest is no owner.
-func (s *Service) weddingOf(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
+// weddingOf returns a copy of the wedding that a forwarded event is about, with all its events before the original's position, or nil. It
+// also returns nil if the original's author is an owner who does not belong to that wedding. A guest is no owner.
+func (s *Service) weddingOf(ctx context.Context, ev *event.Event, seq uint64) (*wedding.Wedding, error) {
 	names := s.Registry.Owners.WeddingNames(ev)
 	if len(names) == 0 || ev.Origin == nil { // wedsync's own events have no origin, nor have those that an owner has forwarded
 		return nil, nil
 	}
+	earlier, err := s.earlierStatements(ctx, seq, names)
+	if err != nil {
+		return nil, err
+	}
+	w, err := s.sharedWedding(ctx, names)
+	if err != nil {
+		return nil, err
+	}
+	if w, err = s.afterStatements(ctx, w, names, earlier); w == nil {
+		return nil, err
+	}
+	if author := ev.Origin.Author; author[event.AuthorChannel] == "" && !w.Admits(author) {
+		return nil, nil
+	}
+	return w, nil
+}
+
+// sharedWedding returns the stored wedding that some names mean, with the routed events that it could not save. It returns nil if there
+// is none, or only a private copy.
+func (s *Service) sharedWedding(ctx context.Context, names []event.WeddingName) (*wedding.Wedding, error) {
 	if err := s.Index.Await(ctx); err != nil {
 		return nil, err
 	}
-	e, author := s.Index.Meant(names), ev.Origin.Author
-	if e == nil || e.Private != "" || author[event.AuthorChannel] == "" && !e.Admits(author) {
+	e := s.Index.Meant(names)
+	if e == nil || e.Private != "" {
 		return nil, nil
 	}
-	return s.At(ctx, e.Key)
+	w, err := s.At(ctx, e.Key)
+	if w == nil || err != nil {
+		return nil, err
+	}
+	return w, s.AddUnapplied(ctx, w)
 }

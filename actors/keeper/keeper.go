@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/keeper/index"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Keeper holds one stored wedding in memory, and applies commands to it. It is not safe for concurrent use.
@@ -22,7 +22,7 @@ type Keeper struct {
 	revision uint64           // 0 if w is not stored
 	stored   []byte           // the wedding at that revision
 	entry    []byte           // its entry in the index, or nil if that is unknown
-	fresh    bool             // w was loaded during the current call of Process
+	fresh    bool             // w was loaded or stored during the current call of Process
 	doubtful bool             // changes that were only in memory have been lost
 	dirty    bool             // w has changes that need not be stored yet
 	mustSave bool             // w has changes that must be stored before the results are returned
@@ -34,6 +34,7 @@ type Keeper struct {
 	bulkAt  time.Time     // of the last Request.Bulk
 
 	retryChannelsAt time.Time // see channelRetry
+	checkRoutingAt  time.Time // see routingCheck
 
 	published map[*Patch]*publication // by the current call of Process, whose next attempt must not publish them again
 	next      *nextSave               // nil unless deferred reports are waiting for it
@@ -103,7 +104,7 @@ func (k *Keeper) Process(ctx context.Context, requests []Request) ([]Result, err
 			return results, nil
 		}
 		k.discard()
-		if !errors.Is(err, journal.ErrConflict) {
+		if !errors.Is(err, stream.ErrConflict) {
 			return k.unsaved(requests), err
 		}
 	}
@@ -123,12 +124,15 @@ func (k *Keeper) attempt(ctx context.Context, requests []Request) (_ []Result, e
 	if err := k.load(ctx); err != nil {
 		return nil, err
 	}
+	if k.w.AdoptChats(k.isChat) { // an admin has changed a system's body
+		k.mustSave = true
+	}
 	for i, r := range requests {
 		version, participants := k.w.Version, len(k.w.Participants.Active())
 		if results[i], err = k.executeOnce(ctx, r); err != nil {
 			return nil, err
 		}
-		k.change.note(r.Command, k.w.Version != version)
+		k.change.note(k.w.Version != version)
 		changed := k.w.Version != version || len(k.w.Participants.Active()) != participants
 		if changed || affectsQuestions(r.Command) {
 			k.reschedule()
@@ -137,6 +141,9 @@ func (k *Keeper) attempt(ctx context.Context, requests []Request) (_ []Result, e
 	}
 	if k.mustSave || k.dirty && k.epoch == 0 {
 		err = k.save(ctx)
+	}
+	if err == nil && k.fresh && k.w.ChannelUpdates().HasNews(k.Now()) { // the causes stay open until the results are returned
+		k.publishUpdates(ctx)
 	}
 	return results, err
 }
@@ -222,8 +229,8 @@ func (k *Keeper) verify(ctx context.Context) error {
 	}
 	stored, err := k.Journal.Weddings().Get(ctx, k.id)
 	k.fresh = true
-	if errors.Is(err, journal.ErrNotFound) || err == nil && stored.Revision != k.revision {
-		return journal.ErrConflict
+	if errors.Is(err, stream.ErrNotFound) || err == nil && stored.Revision != k.revision {
+		return stream.ErrConflict
 	}
 	return err
 }
@@ -257,7 +264,7 @@ func (k *Keeper) save(ctx context.Context) error {
 		}
 		if err == nil && (newEntry || !bytes.Equal(data, k.stored)) {
 			k.revision, err = k.Journal.Weddings().SaveCompressed(ctx, k.id, data, k.revision)
-			k.savedAt = time.Now()
+			k.savedAt, k.fresh = time.Now(), true
 		}
 		if err != nil && newEntry {
 			err = errors.Join(err, k.restoreEntry(ctx, entry, err))

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // scopeOldList calls [wedding.Wedding.ScopeList] if that is due before some statements are merged. If the log cannot be read,
@@ -45,7 +45,7 @@ func (s *Service) scopeOf(ctx context.Context, w *wedding.Wedding, list facts.Cl
 		return scope, nil
 	}
 	ev, err := s.Journal.EventAt(ctx, list.Stamp.Seq)
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return w.ScopeOfOldList(), nil
 	}
 	if err != nil {

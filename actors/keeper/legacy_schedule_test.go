@@ -156,7 +156,7 @@ func TestOldListIsReplacedOnlyByItsSuppliers(t *testing.T) {
 	}
 }
 
-func TestSweepConvertsWhat84fabde1HasLeft(t *testing.T) {
+func TestMigrationAndSweepConvertWhat84fabde1HasLeft(t *testing.T) {
 	t.Parallel()
 	o := newOldWedding(t)
 	o.deliverOld("Tuning", "harp")
@@ -167,6 +167,7 @@ func TestSweepConvertsWhat84fabde1HasLeft(t *testing.T) {
 	}
 	o.saved.Merge(o.now, o.publish("Prelude", "harp")...)
 	o.store()
+	o.must(o.Journal.Weddings().Each(t.Context(), func(key string, data []byte) error { return o.Convert(t.Context(), key, data) }))
 	o.wantTitles("Prelude Tuning")
 
 	o.must(keeper.Sweep(o.Maintainer(), t.Context()))

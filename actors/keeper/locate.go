@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // KeysOf returns the keys under which a wedding with an ID can be stored or pointed to, the bare one first.
@@ -188,7 +188,7 @@ func (k *Keeper) displace(ctx context.Context, n event.WeddingName) error {
 			return err
 		}
 	}
-	return fmt.Errorf("wedding %.80q is being merged: %w", n.ID, journal.ErrUnavailable)
+	return fmt.Errorf("wedding %.80q is being merged: %w", n.ID, stream.ErrUnavailable)
 }
 
 // Yield makes a wedding give up a name; see [wedding.Wedding.Yield].

@@ -18,9 +18,13 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper/suppression"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-var rounds = flag.Int("rounds", 150, "the number of seeds for TestRacingEventsKeepNumberedWeddingsApart")
+var rounds = flag.Int("rounds", 150, "the number of seeds for the tests of racing events")
+
+// firstRounds is how many of them "make test" runs.
+const firstRounds = 20
 
 // wrongEntries returns the keys of some numbers whose index entries differ from their weddings.
 func wrongEntries(t *testing.T, s *keeper.Service, numbers ...int) (wrong []string) {
@@ -55,13 +59,24 @@ func serviceWithoutActors(t *testing.T, now *time.Time) *keeper.Service {
 	return s
 }
 
-// Each seed numbers three weddings and their couples from the same three numbers. No wedding has an actor, so nothing
-// but compare-and-swap orders the events.
 func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 	t.Parallel()
+	raceNumberedWeddings(t, 0, firstRounds)
+}
+
+func TestRacingEventsOfFurtherSeeds(t *testing.T) {
+	t.Parallel()
+	testkit.Variant(t)
+	raceNumberedWeddings(t, firstRounds, *rounds)
+}
+
+// Each seed numbers three weddings and their couples from the same three numbers. No wedding has an actor, so nothing
+// but compare-and-swap orders the events.
+func raceNumberedWeddings(t *testing.T, from, until int) {
+	t.Helper()
 	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 	s, ctx := serviceWithoutActors(t, &now), t.Context()
-	for seed := range *rounds {
+	for seed := from; seed < until; seed++ {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		var payloads []string
 		want := map[string]string{}

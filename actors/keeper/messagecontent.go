@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // MessageContent is a wedding's message to a person, with what the composer needs to address it.
@@ -49,7 +49,7 @@ func (rp Reporter) PendingMessageOf(match registry.Match, st *facts.Statement) m
 // Skip, the pending message is finished.
 func (rp Reporter) BeginMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
 	result, err := rp.s.try(ctx, c.Wedding, &Report{Report: messaging.Report{Step: messaging.StepBegin, To: rp.s.Addresses(d), Content: c, Turn: &t}})
-	if errors.Is(err, journal.ErrFull) {
+	if errors.Is(err, stream.ErrFull) {
 		return rp.readMessage(ctx, d, c, t)
 	}
 	if err = cmp.Or(err, result.Err()); err == nil {
@@ -165,5 +165,5 @@ func (rp Reporter) Release(ctx context.Context, d *event.Delivery, messages []ev
 
 // IsTransient reports whether a wedding that has failed with err may be available later.
 func IsTransient(err error) bool {
-	return errors.Is(err, journal.ErrUnavailable) || errors.Is(err, errBypassed) || errors.Is(err, context.DeadlineExceeded)
+	return errors.Is(err, stream.ErrUnavailable) || errors.Is(err, errBypassed) || errors.Is(err, context.DeadlineExceeded)
 }

@@ -60,6 +60,7 @@ func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Res
 	for _, ev := range k.published[p].events {
 		if !isProposal(ev) {
 			result.Published = append(result.Published, Published{ID: ev.ID, Type: ev.Type, Channel: ev.Channel, Seq: ev.Seq})
+			k.awaitRouting(ev.Channel, ev.Seq)
 		}
 	}
 	if len(k.w.CoupleIDs) == 0 && event.CoupleOf(p.Channels[0]) == k.w.WeddingID && strings.HasPrefix(p.Channels[0], "couple:") {

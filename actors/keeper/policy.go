@@ -47,15 +47,36 @@ func (pl Policy) Rewrites(w *wedding.Wedding, p *team.Participant, to tracking.A
 }
 
 // MatchFor returns the match through which an announcement would reach a participant at an address, or at any address if
-// to is zero. It also returns the event that was matched, or nil if there is no such match.
+// to is zero. It also returns the event that was matched, or nil if there is no such match. The mappings' types and conditions
+// do not apply to what a recipient is kept true about; see [tracking.Tracker.KeepsTrue].
 func (pl Policy) MatchFor(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) (registry.Match, *event.Event) {
+	if match, ev := pl.findMatch(w, p, to, a, pl.s.Registry.Resolve); ev != nil {
+		return match, ev
+	}
+	tracker := w.Tracker()
+	for _, r := range w.Recipients {
+		meant := r.Address == to || to == tracking.Address{} && p.Owner.Includes(r.Owner)
+		if !meant || !slices.ContainsFunc(a.Facts, func(name string) bool { return tracker.KeepsTrue(r, name) }) {
+			continue
+		}
+		if match, ev := pl.findMatch(w, p, r.Address, a, pl.s.Registry.Following); ev != nil {
+			return match, ev
+		}
+	}
+	return registry.Match{}, nil
+}
+
+// findMatch is like MatchFor, among the matches that resolve returns.
+func (pl Policy) findMatch(
+	w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement, resolve func(*event.Event) []registry.Match,
+) (registry.Match, *event.Event) {
 	now := pl.s.Now().UTC()
 	for _, channel := range slices.Concat(p.ChannelsOrDefault(), w.Channels) {
 		ev := &event.Event{
 			V: event.Version, Channel: channel, Type: a.Type, Payload: a.Payload, OccurredAt: now, AcceptedAt: now,
-			Source: "api", WeddingID: cmp.Or(a.Wedding, facts.PublicID(w.ID)), Undated: a.Undated,
+			Source: "api", WeddingID: cmp.Or(a.Wedding, facts.PublicID(w.ID)), Undated: a.Undated, Composed: true,
 		}
-		for _, match := range pl.s.Registry.Resolve(ev) {
+		for _, match := range resolve(ev) {
 			reached := pl.s.Addresses(&event.Delivery{Integration: match.Entry.Integration.ID, Recipient: match.Recipient})
 			theirs := to == tracking.Address{} && p.Owner.Includes(pl.s.Router.OwnerReached(match, p.Owner, !slices.Contains(w.Channels, channel)))
 			if (theirs || slices.Contains(reached, to)) && pl.s.Router.PassOver(match, ev) == "" {
@@ -82,6 +103,11 @@ func (pl Policy) ContactRole(person string) string {
 		return c.Role
 	}
 	return ""
+}
+
+func (s *Service) isChat(integration string) bool {
+	e, ok := s.Registry.Lookup(integration)
+	return ok && e.Integration.Chat
 }
 
 // Reminds reports whether reminders are on for the weddings of an agency, or of none.

@@ -17,20 +17,13 @@ const postponeFor = 600 * time.Millisecond
 // lastChange describes the latest change of a wedding's facts in a Keeper.
 type lastChange struct {
 	at        time.Time
-	unrouted  bool      // a patch has made it, and its deliveries are not registered yet
 	postponed time.Time // when the next visit was first postponed, or zero
 }
 
 // note is called after each command. changed reports whether that command has changed a fact.
-func (c *lastChange) note(cmd Command, changed bool) {
+func (c *lastChange) note(changed bool) {
 	if changed {
 		c.at = time.Now()
-	}
-	switch cmd.(type) {
-	case *Patch:
-		c.unrouted = c.unrouted || changed
-	case *Apply:
-		c.unrouted = false
 	}
 }
 
@@ -63,7 +56,7 @@ func (k *Keeper) isDue() bool { return k.w.Due.Equal(time.Unix(1, 0)) }
 // delivering reports whether any deliveries have yet to be routed or to finish.
 func (k *Keeper) delivering() bool {
 	pending := func(r *tracking.Recipient) bool { return len(r.Pending) > 0 }
-	return k.change.unrouted || slices.ContainsFunc(k.w.Recipients, pending)
+	return len(k.w.Unrouted) > 0 || k.w.ChannelUpdates().HasNews(k.Now()) || slices.ContainsFunc(k.w.Recipients, pending)
 }
 
 // hasMessages reports whether any notice must be sent rather than only recorded.

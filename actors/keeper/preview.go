@@ -3,15 +3,14 @@ package keeper
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/progress"
@@ -103,46 +102,21 @@ func (pv Previewer) Event(ev *event.Event, integration string) *event.Event {
 	return pv.s.Compose(w, r, []*event.Event{ev}, "")[0]
 }
 
-// Updates returns the updates that a new event would cause on the participants' channels. It returns none unless sees accepts the wedding.
+// Updates returns the events with which the wedding would pass on a new event's change. It returns none unless sees accepts the wedding.
 func (pv Previewer) Updates(ctx context.Context, ev *event.Event, sees func(*wedding.Entry) bool) ([]*event.Event, error) {
+	ev = new(*ev)
+	ev.Seq = cmp.Or(ev.Seq, math.MaxUint64)
 	st := pv.s.Statement(ev)
-	if st == nil || len(st.Facts) == 0 {
+	if !mayBePassedOn(st) {
 		return nil, nil
 	}
 	at, err := pv.s.place(ctx, st)
-	w, now := at.Found, pv.s.Now()
+	w := at.Found
 	if w == nil || err != nil || !w.AdmitsAuthor(st) || !sees(w.Entry()) {
 		return nil, err
 	}
-	w.Lags = nil // earlier events have caused them
-	w.Merge(now, st)
-	updates := w.ChannelUpdates().Due(now.Add(messaging.SettleFor))
-	return collect.Map(updates, func(u wedding.ChannelUpdate) *event.Event { return pv.s.channelEvent(w, u) }), nil
-}
-
-// Applied returns a copy of the wedding whose facts an event states, as it is or will be once the event has been applied. It
-// returns nil if there is none.
-func (pv Previewer) Applied(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
-	st := pv.s.Statement(ev)
-	if st == nil || len(st.Facts) == 0 {
-		return nil, nil
-	}
-	at, err := pv.s.place(ctx, st)
-	if at.Found == nil || err != nil {
-		return nil, err
-	}
-	w, version := at.Found, at.Found.Version
-	if w.AdmitsAuthor(st) {
-		w.Merge(pv.s.Now(), st)
-	}
-	if w.Version == version || !w.Filter().KeepsUpToDate() {
-		return w, nil
-	}
-	if pending, err := pv.Unapplied(ctx, ev); pending || err != nil {
-		return w, err
-	}
-	at, err = pv.s.place(ctx, st) // it has been applied since, or belongs to a deleted wedding with the same ID
-	return at.Found, err
+	w.Merge(pv.s.Now(), st)
+	return pv.s.owedFor(w, ev), nil
 }
 
 // Unapplied reports whether an event may still be applied to a wedding, by routing or from the backlog.

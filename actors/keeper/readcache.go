@@ -26,15 +26,15 @@ func WithReadCache(ctx context.Context) context.Context {
 }
 
 // fetch returns a stored wedding from the context's cache, or else from the log.
-func (s *Service) fetch(ctx context.Context, key string) (stream.Value, error) {
+func (st *Store) fetch(ctx context.Context, key string) (stream.Value, error) {
 	cache, ok := ctx.Value(readCacheKey{}).(*readCache)
 	if !ok {
-		return s.Journal.Weddings().Get(ctx, key)
+		return st.journal.Weddings().Get(ctx, key)
 	}
 	if stored, ok := cache.get(key); ok {
 		return stored, nil
 	}
-	stored, err := s.Journal.Weddings().Get(ctx, key)
+	stored, err := st.journal.Weddings().Get(ctx, key)
 	if err == nil {
 		cache.put(key, stored)
 	}

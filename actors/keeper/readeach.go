@@ -7,7 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // A list requests a whole page of weddings from the log at a time, but decodes only a few, so that it does not crowd out deliveries.
@@ -31,7 +31,7 @@ func (s *Service) ReadEach(ctx context.Context, entries []*wedding.Entry, found 
 	for i, e := range entries {
 		g.Go(func() error {
 			stored, err := s.fetch(ctx, e.Key)
-			if errors.Is(err, journal.ErrNotFound) {
+			if errors.Is(err, stream.ErrNotFound) {
 				return nil
 			}
 			if err != nil {
@@ -39,11 +39,12 @@ func (s *Service) ReadEach(ctx context.Context, entries []*wedding.Entry, found 
 			}
 			decoding <- struct{}{}
 			defer func() { <-decoding }()
-			w, err := s.decodeStored(e.Key, stored.Data, gaps)
+			w, err := decodeAfter(gaps, e.Key, stored.Data)
 			if err != nil {
 				damaged[i] = err
 				return nil
 			}
+			w.SetPolicy(s.Policy())
 			if actual := w.Entry(); actual.Start != e.Start || !slices.Equal(actual.Owners, e.Owners) {
 				s.suspectEntry(e.Key)
 			}

@@ -1,10 +1,12 @@
 package keeper_test
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 )
 
 // crashTest has the weddings k1 and k2 on a real log. A harpist works on k1.
@@ -178,7 +181,9 @@ func TestInterruptedPatchIsCompletedAndKeepsLaterChanges(t *testing.T) {
 			t.Errorf("version %d is at %s, and the patch has published %v", w.Version, w.Place, result.Published)
 		}
 		for _, channel := range patch.Channels {
-			if events, err := c.Journal.History(t.Context(), channel, 0, 10); len(events) != 3 {
+			events, err := c.Journal.History(t.Context(), channel, 0, 10)
+			events = slices.DeleteFunc(events, func(e eventlog.Entry) bool { return bytes.Contains(e.Data, []byte(`"cause":`)) }) // the wedding's own
+			if len(events) != 3 {
 				t.Errorf("%s has %d events (%v), want one for each of 3 venues", channel, len(events), err)
 			}
 		}

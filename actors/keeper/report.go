@@ -31,7 +31,9 @@ func (k *Keeper) report(ctx context.Context, m *messaging.Report) (Result, error
 	}
 	if c := m.Content; len(c.Facts) > 0 {
 		own, newest := *m, slices.MaxFunc(c.Facts, func(a, b event.Fact) int { return cmp.Compare(a.Stamp.Seq, b.Stamp.Seq) })
-		own.To = slices.DeleteFunc(slices.Clone(m.To), func(to tracking.Address) bool { return k.erased(newest.Stamp, c.Wedding, to.To) })
+		own.To = slices.DeleteFunc(slices.Clone(m.To), func(to tracking.Address) bool {
+			return k.erased(newest.Stamp, c.Wedding, to.To) && !k.awaitsUpdate(to, c)
+		})
 		m = &own
 	}
 	if len(m.Content.Facts) == 0 {

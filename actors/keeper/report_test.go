@@ -9,7 +9,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
@@ -79,9 +78,9 @@ func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
 	_, err = oldNode.PublishMsg(ctx, journaltest.Overlay("k7", data, len("}"), saved.Sequence|journaltest.Layered))
 	o.must(err)
 	oldestMessage := func() uint64 {
-		status, err := o.Journal.Status(ctx)
+		weddings, err := oldNode.Stream(ctx, layout.Weddings)
 		o.must(err)
-		return collect.First(status.Streams, func(s layout.StreamStatus) bool { return s.Name == "WED" }).FirstSeq
+		return weddings.CachedInfo().State.FirstSeq
 	}
 	base := oldestMessage()
 

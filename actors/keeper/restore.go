@@ -8,28 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal/layout"
 )
-
-// Gaps returns the gaps that restores have left. It reads them from the log only once.
-func (s *Service) Gaps(ctx context.Context) (wedding.Gaps, error) {
-	if all := s.gaps.Load(); all != nil {
-		return *all, nil
-	}
-	stored, err := s.Journal.Gaps(ctx)
-	if err != nil {
-		return nil, err
-	}
-	all := wedding.Gaps(collect.Map(stored, func(gap layout.Gap) wedding.Gap { return wedding.Gap(gap) }))
-	s.gaps.Store(&all)
-	return all, nil
-}
-
-// WasRestored reports whether the log is known to have a gap.
-func (s *Service) WasRestored(ctx context.Context) bool {
-	gaps, _ := s.Gaps(ctx)
-	return len(gaps) > 0
-}
 
 // knownGaps returns the gaps, which were loaded together with the wedding.
 func (k *Keeper) knownGaps() wedding.Gaps { return *k.gaps.Load() }
@@ -42,8 +21,9 @@ func (*Review) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 	if err := k.forgetLost(ctx); err != nil {
 		return Result{}, err
 	}
-	reviewed := k.w.Recovery.Review()
+	reviewed := k.w.Review(k.Directory(), k.Now())
 	if reviewed {
+		k.wakeBy(k.Now().UTC()) // its updates are due even if it sends no reminders
 		k.reschedule()
 	}
 	return Result{Reviewed: reviewed}, k.verify(ctx)
@@ -61,7 +41,6 @@ func (k *Keeper) forgetLost(ctx context.Context) error {
 		return err
 	}
 	k.w.Messenger().ForgetLost(k.w.Bind(k.Directory()), collect.Map(kept, func(e event.QueueEntry) *event.Delivery { return e.Delivery }), k.Now())
-	k.wakeBy(k.Now().UTC()) // a correction is due even if the wedding sends no reminders or updates
 	return nil
 }
 

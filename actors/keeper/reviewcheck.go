@@ -9,11 +9,11 @@ import (
 )
 
 // MayAwaitReview reports false if a delivery certainly waits for no review. It does not use the log.
-func (s *Service) MayAwaitReview(d *event.Delivery) bool {
+func (st *Store) MayAwaitReview(d *event.Delivery) bool {
 	if d.WeddingID == "" || d.Profile != "" {
 		return false
 	}
-	gaps := s.gaps.Load()
+	gaps := st.gaps.Load()
 	if gaps == nil {
 		return true
 	}
@@ -23,16 +23,16 @@ func (s *Service) MayAwaitReview(d *event.Delivery) bool {
 // ReviewCheck applies the rule for restores: a delivery from before the last one waits while any of its weddings awaits review. It
 // reads each wedding only once, and is not safe for concurrent use.
 type ReviewCheck struct {
-	s       *Service
+	store   *Store
 	results map[string]string // of unreviewedAt
 }
 
-// NewReviewCheck returns a ReviewCheck. It uses only the Service's Journal.
-func (s *Service) NewReviewCheck() *ReviewCheck { return &ReviewCheck{s: s} }
+// NewReviewCheck returns a ReviewCheck.
+func (st *Store) NewReviewCheck() *ReviewCheck { return &ReviewCheck{store: st} }
 
 // Awaited returns the key of a wedding for whose review a delivery must wait, or "".
 func (c *ReviewCheck) Awaited(ctx context.Context, d *event.Delivery) (key string, err error) {
-	if _, err := c.s.Gaps(ctx); err != nil || !c.s.MayAwaitReview(d) {
+	if _, err := c.store.Gaps(ctx); err != nil || !c.store.MayAwaitReview(d) {
 		return "", err
 	}
 	for _, key := range weddingKeys(d) {
@@ -66,7 +66,7 @@ func weddingKeys(d *event.Delivery) (keys []string) {
 // reviewed, so nothing waits for it.
 func (c *ReviewCheck) unreviewedAt(ctx context.Context, key string) (string, error) {
 	for range mostRedirects {
-		w, _, err := c.s.readStored(ctx, key)
+		w, _, err := c.store.get(ctx, key)
 		switch {
 		case IsTransient(err):
 			return "", err

@@ -34,13 +34,16 @@ type Intake struct{ s *Service }
 func (s *Service) Intake() Intake { return Intake{s} }
 
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
-func (it Intake) Needed(st *facts.Statement, routed []Routed) bool {
+func (it Intake) Needed(ev *event.Event, st *facts.Statement, routed []Routed) bool {
+	if st.PassedOn {
+		return it.s.reportsRouting(ev)
+	}
 	toPerson := func(r Routed) bool { return r.Outcome == "" && IsPersonal(r.Delivery.Medium()) }
 	return it.changesWedding(st) || slices.ContainsFunc(routed, toPerson)
 }
 
 func (it Intake) changesWedding(st *facts.Statement) bool {
-	if !st.IsEmpty() {
+	if !st.IsEmpty() || st.ChannelOwner == nil && facts.MayHaveNote(st) {
 		return true
 	}
 	if !links(st) || it.s.Index.Linked(st) {
@@ -86,7 +89,7 @@ func (r Routing) mergesWith(other Routing) bool {
 }
 
 // Route adds the copies of an event to its wedding, and completes their deliveries. They get their contents and deadlines,
-// and those to people become pending messages. Messages to people whom the event does not concern are marked as skipped.
+// and those to people become pending messages. Those that have nothing new for their recipients are marked as skipped.
 //
 // If the wedding is unavailable, the deliveries are sent as they are and the copies join the backlog. After an error,
 // Route must be repeated.
@@ -133,9 +136,9 @@ func (it Intake) routeTogether(ctx context.Context, copies []Routing, part *Part
 
 // Resend registers the delivery of an event that is sent again. It reports whether later events replace the delivery.
 func (it Intake) Resend(ctx context.Context, ev *event.Event, r Routed, how Resend) (superseded bool) {
-	st := it.s.SentStatement(ev)
+	st := it.s.Statement(ev)
 	if st == nil || len(r.Delivery.Digest) > 1 { // a digest's contents and body cover several events
-		return it.s.isUndoneRemoval(ev, r)
+		return false
 	}
 	Forward(r, ev, st)
 	if !IsTracked(r.Delivery, "") {
@@ -238,7 +241,7 @@ func factsOnly(match registry.Match, ev *event.Event, st *facts.Statement) bool 
 		return false
 	}
 	whole, err := routing.Encode(match, ev)
-	reduced, failed := routing.Encode(match, bare)
+	reduced, failed := routing.Encode(match.Reapply(bare), bare)
 	return err == nil && failed == nil && bytes.Equal(whole, reduced)
 }
 

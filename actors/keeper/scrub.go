@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
+	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 // Scrub removes the mentions of a person, of another couple or of an agency from a stored wedding.
@@ -40,6 +43,24 @@ func (s *Scrub) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	k.w.Privacy().Forget(k.Directory(), who)
 	k.w.Privacy().Scrub(who, k.Now())
 	return Result{}, k.verify(ctx)
+}
+
+// ForgetErased makes a wedding send the facts again whose pending deliveries an erasure has removed.
+type ForgetErased struct {
+	Erased tracking.Erased
+}
+
+func (c *ForgetErased) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	if k.w.Messenger().ForgetErased(k.w.Bind(k.Directory()), c.Erased, k.Now()) {
+		k.wakeBy(k.Now().UTC())
+		k.mustSave = true
+	}
+	return Result{}, k.verify(ctx)
+}
+
+// awaitsUpdate reports whether a recipient still waits for an update. One that follows an erasure has facts from the erased events.
+func (k *Keeper) awaitsUpdate(to tracking.Address, c event.Content) bool {
+	return strings.HasPrefix(c.Correction, messaging.NoticeUpdate) && k.w.Recipients.Peek(to).Awaits(c)
 }
 
 // erased reports whether the event with a stamp, or its delivery to an address, has been erased. A command that was

@@ -22,7 +22,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -30,12 +29,13 @@ var (
 	// ErrNoActor means that a command has not run, because no reachable node runs the wedding's actor.
 	ErrNoActor = errors.New("no node runs the wedding's actor")
 	// ErrOutcomeUnknown means that a command may have taken effect. It wraps journal.ErrUnavailable.
-	ErrOutcomeUnknown = fmt.Errorf("the command's outcome is unknown: %w", journal.ErrUnavailable)
+	ErrOutcomeUnknown = fmt.Errorf("the command's outcome is unknown: %w", stream.ErrUnavailable)
 )
 
 // Service sends commands to weddings. Its methods may be called concurrently.
 type Service struct {
 	*deps.Common
+	*Store
 	Index      *index.Index
 	FactOwners map[string]string // see facts.Owns
 	Reminders  messaging.Reminders
@@ -65,13 +65,13 @@ type Service struct {
 
 	parsed      parsedEvents
 	fallbacks   fallbacks
+	unrouted    unroutedEvents
 	edits       sync.Map   // by key, a channel that is closed when the edit ends; see BeginEdit
 	linking     sync.Map   // by integration, a channel that is closed when its link is stored; see lockLinks
 	suspects    sync.Map   // the keys of weddings; see suspectEntry
 	catchingUp  sync.Mutex // see PauseCatchUp
 	ways        atomic.Pointer[waysCache]
 	linkPrefix  atomic.Pointer[string]
-	gaps        atomic.Pointer[wedding.Gaps]
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings
 	loggedAt    atomic.Int64 // when a failed update was last logged, in Unix seconds
 }
@@ -147,7 +147,7 @@ func (s *Service) try(ctx context.Context, id string, cmd Command) (Result, erro
 	limited, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	result, err := s.Do(limited, id, cmd)
-	for errors.Is(err, journal.ErrUnavailable) && backoff.Sleep(limited, 100*time.Millisecond) {
+	for errors.Is(err, stream.ErrUnavailable) && backoff.Sleep(limited, 100*time.Millisecond) {
 		err = s.Journal.Repeat(limited, func(ctx context.Context) (err error) {
 			result, err = s.Do(ctx, id, cmd)
 			return err
@@ -174,38 +174,11 @@ func (s *Service) Read(ctx context.Context, id string) (*wedding.Wedding, stream
 
 // readStored returns a wedding with only the roles that are stored, for a caller that will write it.
 func (s *Service) readStored(ctx context.Context, id string) (*wedding.Wedding, stream.Value, error) {
-	gaps, err := s.Gaps(ctx)
-	if err != nil {
-		return nil, stream.Value{}, err
+	w, stored, err := s.get(ctx, id)
+	if w != nil {
+		w.SetPolicy(s.Policy())
 	}
-	stored, err := s.fetch(ctx, id)
-	if errors.Is(err, journal.ErrNotFound) {
-		return nil, stream.Value{}, nil
-	}
-	if err != nil {
-		return nil, stored, err
-	}
-	w, err := s.decodeStored(id, stored.Data, gaps)
 	return w, stored, err
-}
-
-func (s *Service) decodeStored(id string, data []byte, gaps wedding.Gaps) (*wedding.Wedding, error) {
-	w, err := Decode(data)
-	if err != nil {
-		return nil, &UndecodableError{id, err}
-	}
-	w.StoredAs(id)
-	w.Book().AdoptComments()
-	w.AdoptNotifying()
-	w.Recover(gaps)
-	w.SetPolicy(s.Policy())
-	w.AdoptChats(s.isChat)
-	return w, nil
-}
-
-func (s *Service) isChat(integration string) bool {
-	e, ok := s.Registry.Lookup(integration)
-	return ok && e.Integration.Chat
 }
 
 // At returns the wedding with a key, or the one that it has been merged into. It returns nil if there is none.

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper/index"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Each agency has a share of the store. The index entries of its stored weddings state their sizes, so every node knows its usage
@@ -90,7 +90,7 @@ func (k *Keeper) checkGrowth(saved []byte) error {
 		return nil
 	}
 	if err := k.checkShare(cmp.Or(k.w.Agency, event.AgencyOf(k.w.Private)), true); err != nil {
-		return fmt.Errorf("%w: %w", journal.ErrTooLarge, err)
+		return fmt.Errorf("%w: %w", stream.ErrTooLarge, err)
 	}
 	return nil
 }

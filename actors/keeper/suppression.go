@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/protocol"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Reconsider makes a wedding schedule its reminders again, after an address has been suppressed.
@@ -56,7 +56,7 @@ func (rp Reporter) NoteVerdict(ctx context.Context, d *event.Delivery, v contrac
 		return nil
 	}
 	err := rp.s.Suppressions.Add(ctx, contacts[0], reason)
-	if err != nil && ctx.Err() == nil && !errors.Is(err, journal.ErrUnavailable) {
+	if err != nil && ctx.Err() == nil && !errors.Is(err, stream.ErrUnavailable) {
 		rp.s.Log.Error().Err(err).Str("integration", d.Integration).Msg("cannot mark an address as unreachable")
 		return nil
 	}

@@ -77,6 +77,9 @@ func (m *Wake) takeSteps(k *Keeper) {
 	k.w.Planned = reminders.Enabled
 	k.wakeBy(again)
 	k.scheduleChannels()
+	if len(k.w.Unrouted) > 0 {
+		k.wakeBy(times.Later(k.checkRoutingAt, k.Now().Add(routingCheck)).UTC())
+	}
 	k.alert()
 }
 
@@ -108,7 +111,7 @@ func (k *Keeper) copyForNotices() (*wedding.Wedding, error) {
 func (k *Keeper) reschedule() {
 	k.w.Planned = k.Reminds(k.w.Agency)
 	sendsMessages := k.w.Planned || k.w.Filter().KeepsUpToDate()
-	if sendsMessages && len(k.w.Participants) > 0 && k.w.Private == nil {
+	if k.w.Private == nil && (sendsMessages && len(k.w.Participants) > 0 || k.w.Messenger().OthersLag()) {
 		k.w.Due = time.Unix(1, 0).UTC()
 	}
 }

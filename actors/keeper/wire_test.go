@@ -81,6 +81,7 @@ func examples() map[string]keeper.Request {
 		"outbox-problem":   {Command: &keeper.SetOutboxProblem{Detail: "item 7"}},
 		"merge":            {Command: &keeper.Merge{Duplicate: "c2"}, IfVersion: new(uint64(3))},
 		"scrub":            {Command: &keeper.Scrub{Wedding: "7", Kind: event.CoupleID}},
+		"forget-erased":    {Command: &keeper.ForgetErased{Erased: tracking.Erased{Events: []uint64{4}}}},
 		"yield":            {Command: &keeper.Yield{Name: name}},
 		"repair":           {Command: &keeper.Repair{Changes: wedding.Repair{Aliases: []string{"7"}, Mixed: true}}},
 	}

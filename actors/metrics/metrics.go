@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/metrics/observer"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Set has the metrics of one node. Their help texts describe them.
@@ -78,7 +78,7 @@ func New(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) *Set {
 			Name: "wedsync_delivery_seconds",
 			Help: "Time from accepting an event to the vendor's response, for successful deliveries that count toward the SLO.",
 			// One bucket boundary equals the latency objective.
-			Buckets: []float64{.01, .05, .1, .5, 1, 2.5, analytics.LatencyLimit.Seconds(), 10, 30, 60, 300, 3600, 86400},
+			Buckets: []float64{.01, .05, .1, .5, 1, 2.5, model.LatencyLimit.Seconds(), 10, 30, 60, 300, 3600, 86400},
 		}, []string{"vendor"}),
 		Corrections: auto.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_corrections_total",
@@ -190,7 +190,7 @@ func (m *Set) CountFinished(r *event.DeliveryRecord) {
 		end = endExcluded
 	case r.Result.Outcome == event.Dead:
 		end = endDead
-	case took > analytics.LatencyLimit:
+	case took > model.LatencyLimit:
 		end = endLate
 	}
 	m.ends.WithLabelValues(r.Vendor, end).Inc()

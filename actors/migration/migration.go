@@ -3,8 +3,9 @@
 // The migration is an ordered list of steps. A key in the config bucket records that a step has finished, so a restored backup gets the
 // steps that it lacks. A step can be interrupted at any point, and then starts again.
 //
-// Nodes serve requests meanwhile. Where unconverted data would give a wrong result or send a wrong message, its reader therefore
-// understands the old form too. Those readers are in the files named legacy*.go.
+// The first step converts the stored weddings before a node uses them, so reading a wedding converts nothing. The other steps need
+// running actors, and nodes serve requests meanwhile. The rules that still apply to an earlier release's values are in the files named
+// legacy*.go.
 package migration
 
 import (
@@ -16,8 +17,9 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // step is one conversion.
@@ -26,9 +28,11 @@ type step struct {
 	run func(*Migration, context.Context) error
 }
 
-// steps returns the steps in their order. To convert something else, append a step with a new key.
+// steps returns the steps in their order. To convert something else, append a step with a new key. The first step needs a new key
+// whenever Wedding.Convert gains a conversion.
 func steps() []step {
 	return []step{
+		{"weddings-converted-1.9", (*Migration).convertWeddings},
 		{"weddings-separated", (*Migration).separateWeddings},
 		{"contacts-adopted", (*Migration).adoptContacts}, // releases 1.3 to 1.7 store this key too
 		{"choices-completed-1.8", (*Migration).completeChoices},
@@ -58,7 +62,7 @@ type Migration struct {
 }
 
 // SkipIfNew records every step as finished if the log has never stored anything. Call it before anything else writes to the log.
-func SkipIfNew(ctx context.Context, log *journal.Journal, config *buckets.Bucket) error {
+func SkipIfNew(ctx context.Context, log *logparts.Log, config *buckets.Bucket) error {
 	if _, last, err := log.Bounds(ctx); err != nil || last > 0 {
 		return err
 	}
@@ -72,6 +76,12 @@ func SkipIfNew(ctx context.Context, log *journal.Journal, config *buckets.Bucket
 	}
 	return nil
 }
+
+// RunFirst runs the first step, unless it has finished. It uses only Weddings. Every node calls it before its actors start, and
+// several may do so together. Run repeats the step if it fails.
+//
+// It does not wait for the end of a rolling upgrade, so it can only convert forms that the previous release no longer writes.
+func (m *Migration) RunFirst(ctx context.Context) error { return m.runStep(ctx, steps()[0]) }
 
 // Run returns when every step has finished, or ctx is done. Every node calls it, but the steps run only where the weddings are
 // maintained.
@@ -108,7 +118,7 @@ func (m *Migration) isFinished(ctx context.Context, s step) bool {
 // runStep runs a step and records it, unless another node has done so.
 func (m *Migration) runStep(ctx context.Context, s step) error {
 	config := m.Weddings.ConfigBucket()
-	if _, err := config.Get(ctx, s.key); !errors.Is(err, journal.ErrNotFound) {
+	if _, err := config.Get(ctx, s.key); !errors.Is(err, stream.ErrNotFound) {
 		return err
 	}
 	err := s.run(m, ctx)

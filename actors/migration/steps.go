@@ -3,11 +3,28 @@ package migration
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/backoff"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
+
+// convertWeddings stores every wedding in today's form; see [wedding.Wedding.Convert].
+func (m *Migration) convertWeddings(ctx context.Context) error {
+	var failed error // one wedding must not hold up the others
+	err := m.Weddings.Journal.Weddings().Each(ctx, func(key string, data []byte) error {
+		switch err := m.Weddings.Convert(ctx, key, data); {
+		case errors.Is(err, stream.ErrUnavailable):
+			return err
+		case err != nil:
+			failed = fmt.Errorf("wedding %.80q: %w", key, err)
+		}
+		return ctx.Err()
+	})
+	return errors.Join(err, failed)
+}
 
 // adoptContacts creates the contacts for the addresses that releases up to 1.2 have stored.
 func (m *Migration) adoptContacts(ctx context.Context) error {
@@ -41,15 +58,14 @@ func (m *Migration) importCalendars(ctx context.Context) error {
 	return err
 }
 
-// rewriteWeddings saves a wedding again if it has comments of release 1.2, or if its index entry lacks what later releases put there.
+// rewriteWeddings saves a wedding again if its index entry lacks what later releases put there.
 func (m *Migration) rewriteWeddings(ctx context.Context) error {
 	if err := m.Weddings.Index.Await(ctx); err != nil {
 		return err
 	}
 	var failed error // one wedding must not hold up the others
 	err := m.eachWedding(ctx, func(w *wedding.Wedding, stored []byte) {
-		w.AdoptNotifying()
-		if !w.Book().AdoptComments() && m.Weddings.Index.Agrees(w.Key(), w, stored) {
+		if m.Weddings.Index.Agrees(w.Key(), w, stored) {
 			return
 		}
 		if _, err := m.Weddings.Do(ctx, w.Key(), &keeper.Prune{}); err != nil {
@@ -61,9 +77,8 @@ func (m *Migration) rewriteWeddings(ctx context.Context) error {
 
 // eachWedding calls do for every stored wedding. It leaves out aliases, and damaged weddings, which the sweep rebuilds.
 func (m *Migration) eachWedding(ctx context.Context, do func(w *wedding.Wedding, stored []byte)) error {
-	return m.Weddings.Journal.Weddings().Each(ctx, func(key string, data []byte) error {
+	return m.Weddings.Journal.Weddings().Each(ctx, func(_ string, data []byte) error {
 		if w, err := keeper.Decode(data); err == nil && w.AliasOf == "" {
-			w.StoredAs(key)
 			do(w, data)
 		}
 		return ctx.Err()

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Basis hashes what has entitled an integration to a delivery, which carries the hash: the mapping, the integration's owner and category, and the
@@ -62,7 +62,7 @@ func (b *Basis) CatchUp(ctx context.Context, d *event.Delivery) error {
 		if err == nil {
 			err = b.r.awaitRevision(ctx, recordKey{configBucket, key}, stored.Revision)
 		}
-		if err != nil && !errors.Is(err, journal.ErrNotFound) {
+		if err != nil && !errors.Is(err, stream.ErrNotFound) {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // largest returns an event with a payload of the maximum size: 10,000 elements and long strings.
@@ -30,6 +31,7 @@ func largest(tb testing.TB) *event.Event {
 // Every expensive expression stops at a limit, with an error that names it.
 func TestExpressionsAreBounded(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	r, _, _ := inMemory(t)
 	put(t, r, studio("s", ""))
 	ev := largest(t)

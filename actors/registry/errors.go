@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Errors that callers can test for with errors.Is.
@@ -47,7 +47,7 @@ func settingsError(vendor string, problems []contract.Problem) error {
 
 // storeError converts the error of a bucket write to a registry error.
 func storeError(key string, err error) error {
-	if errors.Is(err, journal.ErrConflict) {
+	if errors.Is(err, stream.ErrConflict) {
 		return fmt.Errorf("%s: %w", key, ErrConflict)
 	}
 	return err // the error already names the bucket and the key

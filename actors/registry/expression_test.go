@@ -207,3 +207,30 @@ func TestExpressionsFail(t *testing.T) {
 		t.Errorf("a payload that is no JSON: %t, %v", delivered, err)
 	}
 }
+
+func TestFieldsLeaveNoTraceOfAReplacedFact(t *testing.T) {
+	t.Parallel()
+	r, _, _ := inMemory(t)
+	put(t, r, studio("s", ""))
+	const moved, cleared = `{"previousGuestCount":8,"previousVenue":"Mill","venue":"Barn"}`, `{"cleared":["venue"],"venue":"To be announced"}`
+	for _, c := range []struct {
+		fields        map[string]string
+		payload, want string
+	}{
+		{map[string]string{"venue": `"hidden"`}, moved, `{"previousGuestCount":8,"venue":"hidden"}`},
+		{map[string]string{"venue": `nil`}, moved, `{"previousGuestCount":8,"venue":null}`},
+		{map[string]string{"venue": `"A"`, "previousVenue": `"B"`}, moved, `{"previousGuestCount":8,"previousVenue":"B","venue":"A"}`},
+		{map[string]string{"notes": `"Hi"`}, moved, `{"notes":"Hi","previousGuestCount":8,"previousVenue":"Mill","venue":"Barn"}`},
+		{map[string]string{"venue": `"hidden"`}, cleared, `{"venue":"hidden"}`},
+		{map[string]string{"venue": `payload.venue`}, cleared, cleared},
+		{map[string]string{"ceremonyTime": `payload.start`}, `{"cleared":["ceremonyTime"]}`, `{"ceremonyTime":null,"cleared":["ceremonyTime"]}`},
+	} {
+		out, _, err := try(t, r, mapped("m", "", c.fields), eventOf(c.payload))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if string(out.Payload) != c.want {
+			t.Errorf("%v turns %s into %s, want %s", c.fields, c.payload, out.Payload, c.want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,7 +12,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/expression"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/members"
 	"github.com/wedsync/wedsync/actors/wording/custom"
 )
@@ -149,11 +149,20 @@ func (o *evaluation) evalCondition(ev *event.Event, f *expression.Facts, vars ma
 	values["vars"], o.values = captured, values
 	if o.expressions.when != nil {
 		isTrue, err := o.expressions.when.IsTrue(values)
-		o.conditionFalse = !isTrue && err == nil
-		if err != nil {
+		o.conditionFalse = !isTrue && (err == nil || o.lacksInput(ev, o.expressions.when))
+		if err != nil && !o.conditionFalse {
 			o.err = o.expressions.fail("when", err)
 		}
 	}
+}
+
+// printedNil is how a missing field appears in the JSON of a text, as in the result of string(payload.n).
+var printedNil = []byte(`\u003cnil\u003e`)
+
+// lacksInput reports whether an expression needs a field that an event cannot be expected to have, because it is the wedding's own.
+// That is no fault of the mapping or the event, so it must not cause a dead letter.
+func (o *evaluation) lacksInput(ev *event.Event, e *expression.Expression) bool {
+	return ev.FromFacts() && e.ReadsMissing(o.values)
 }
 
 // applyFields builds the event with the mapping's fields applied, unless it has been built already.
@@ -171,12 +180,17 @@ func (o *evaluation) applyFields(ev *event.Event) {
 	}
 	for i, e := range o.expressions.fields {
 		value, err := e.JSON(o.values)
+		if (err != nil || bytes.Contains(value, printedNil)) && o.lacksInput(ev, e) {
+			delete(fields, o.expressions.names[i]) // the mapping may be meant to hide its value
+			continue
+		}
 		if err != nil {
 			o.err = o.expressions.fail("fields."+o.expressions.names[i], err)
 			return
 		}
-		collect.Put(&fields, o.expressions.names[i], value)
+		setField(&fields, o.expressions.names[i], value)
 	}
+	replaced := dropPrevious(fields, o.expressions.names)
 	var object any = fields
 	if !custom.IsBuiltIn(ev.Type) { // its messages list the values in the payload's order
 		object = members.Encode(fields, ev.Payload)
@@ -191,6 +205,6 @@ func (o *evaluation) applyFields(ev *event.Event) {
 		return
 	}
 	mapped := *ev
-	mapped.Payload, mapped.Originals = payload, ev.Originals.Without(o.expressions.names)
+	mapped.Payload, mapped.Originals = payload, ev.Originals.Without(replaced)
 	o.event = &mapped
 }

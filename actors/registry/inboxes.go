@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Inboxes stores the status of each integration's recent webhooks in the "seen" bucket, which all nodes share.
@@ -21,7 +21,7 @@ const InboxPrefix = "inbox."
 func (b Inboxes) Change(ctx context.Context, id string, change func(*event.Inbox)) error {
 	for {
 		old, err := b.Bucket.Get(ctx, InboxPrefix+id)
-		if err != nil && !errors.Is(err, journal.ErrNotFound) {
+		if err != nil && !errors.Is(err, stream.ErrNotFound) {
 			return err
 		}
 		box := DecodeInbox(old.Data)
@@ -35,7 +35,7 @@ func (b Inboxes) Change(ctx context.Context, id string, change func(*event.Inbox
 		} else {
 			_, err = b.Bucket.Update(ctx, old.Key, data, old.Revision)
 		}
-		if !errors.Is(err, journal.ErrConflict) {
+		if !errors.Is(err, stream.ErrConflict) {
 			return err
 		}
 	}
@@ -44,7 +44,7 @@ func (b Inboxes) Change(ctx context.Context, id string, change func(*event.Inbox
 // Get returns an integration's inbox, or nil if it has no recent webhooks.
 func (b Inboxes) Get(ctx context.Context, id string) (*event.Inbox, error) {
 	v, err := b.Bucket.Get(ctx, InboxPrefix+id)
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {

@@ -61,7 +61,7 @@ func (r *Registry) check(in *event.Integration, replacing ...string) error {
 	if in.Category, err = categoryOf(a.Describe(), in.Category); err != nil {
 		return err
 	}
-	if err := cmp.Or(checkIntegration(*in), r.checkUpgraded(in)); err != nil {
+	if err := checkIntegration(*in); err != nil {
 		return err
 	}
 	was := r.Secrets.snapshot(in.ID)
@@ -254,7 +254,7 @@ func (r *Registry) CheckAmong(m event.Mapping, integrations []event.Integration)
 	_, err := checkMapping(m, func(id string) string {
 		return cmp.Or(collect.First(integrations, func(in event.Integration) bool { return in.ID == id }).Vendor, r.vendorOf(id))
 	})
-	if err := cmp.Or(err, r.checkUnderstood(&m)); err != nil {
+	if err != nil {
 		return err
 	}
 	return r.Quota.check(m.ChargedTo, r.Quota.mappingGrowth(m))

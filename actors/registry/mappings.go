@@ -81,9 +81,6 @@ func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mappi
 	if _, err := checkMapping(m, r.vendorOf); err != nil {
 		return event.Mapping{}, err
 	}
-	if err := r.checkUnderstood(&m); err != nil {
-		return event.Mapping{}, err
-	}
 	data, err := json.Marshal(m)
 	if err != nil {
 		return event.Mapping{}, &InvalidError{What: "mapping", ID: m.ID, Err: err}

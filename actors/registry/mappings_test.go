@@ -7,7 +7,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 func TestMappings(t *testing.T) {
@@ -106,26 +105,4 @@ func TestMappingReturnsACopy(t *testing.T) {
 	if m, ok = n.Mapping("boards"); ok {
 		t.Errorf("got the deleted mapping %+v", m)
 	}
-}
-
-func TestATargetForTheParticipantsWaitsForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	other := upgrade.Node{Name: "elm", Level: upgrade.AfterA8549827}
-	gate := upgrade.NewGate(func() []upgrade.Node { return []upgrade.Node{other} })
-	r, err := registry.Open(t.Context(), registry.Config{Store: n.store, Sealer: n.sealer, Upgrade: gate})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.Close()
-	m := event.Mapping{ID: "forms", Pattern: "form:*", Targets: []event.Target{{Participants: true}}}
-	_, err = r.PutMapping(t.Context(), m)
-	for _, err := range []error{err, r.CheckAmong(m, nil)} {
-		if !errors.As(err, new(*upgrade.UnfinishedError)) || len(r.Mappings()) > 0 {
-			t.Errorf("beside release 1.7: %v, want a refusal", err)
-		}
-	}
-	putMapping(t, r, "mail", "form:*", nil, event.Target{Category: event.EmailService})
-	other.Level = upgrade.Current
-	replaceMapping(t, r, m)
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -87,6 +86,22 @@ func (r *Registry) MasterKeys(ctx context.Context) (MasterKeys, error) {
 func Sealed(ctx context.Context, secrets Bucket) ([]SealedBy, error) {
 	all, err := buckets.Listed(ctx, secrets.Watch)
 	return countSealed(all), err
+}
+
+// Undecryptable returns the sorted IDs of the integrations whose secrets or tokens in a bucket the sealer cannot decrypt.
+func Undecryptable(ctx context.Context, secrets Bucket, sealer *Sealer) (ids []string, err error) {
+	all, err := buckets.Listed(ctx, secrets.Watch)
+	for _, v := range all {
+		id, isSecret := strings.CutPrefix(v.Key, integrationPrefix)
+		if !isSecret {
+			continue
+		}
+		if _, failed := sealer.Open(id, v.Data); failed != nil {
+			ids = append(ids, strings.TrimSuffix(id, grantSuffix))
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), err
 }
 
 func countSealed(all []stream.Value) []SealedBy {
@@ -217,7 +232,7 @@ func (v *SecretStore) resealOne(ctx context.Context, id string) (bool, error) {
 	key := recordKey{secretsBucket, integrationPrefix + id}
 	revision, err := v.r.config.Store.Secrets.Update(ctx, key.key, sealed, was.revision)
 	switch {
-	case errors.Is(err, journal.ErrConflict):
+	case errors.Is(err, stream.ErrConflict):
 		return false, nil // a concurrent write won; if it used an old key, the next run re-encrypts it
 	case err != nil:
 		return false, storeError(key.key, err)

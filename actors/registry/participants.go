@@ -8,7 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/team"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // participantsIntegration returns the integration behind the targets for a wedding's participants. It is not stored, so only
@@ -21,14 +20,6 @@ func participantsIntegration() event.Integration {
 }
 
 var errBuiltIn = errors.New("it is built in, and cannot be changed or paused; edit the mappings whose target is the participants")
-
-// checkUnderstood returns an error if a running node could not read a mapping.
-func (r *Registry) checkUnderstood(m *event.Mapping) error {
-	if slices.ContainsFunc(m.Targets, func(t event.Target) bool { return t.Participants }) {
-		return r.Upgrade().Require(upgrade.After475938d1, "a target for the participants")
-	}
-	return nil
-}
 
 // participantsOf returns the number of participants in an event's wedding.
 func (r *Registry) participantsOf(ev *event.Event) int {

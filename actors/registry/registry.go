@@ -206,6 +206,9 @@ func (r *Registry) Resolve(ev *event.Event) []Match {
 func (r *Registry) Explain(ev *event.Event) (chosen, passed []Match) { return r.explain(ev, nil) }
 
 func (r *Registry) explain(ev *event.Event, trial *Trial) (chosen, passed []Match) {
+	if event.IsChannelUpdate(ev) {
+		return nil, nil
+	}
 	about := r.Agencies.subjectOf(ev)
 	r.mu.RLock()
 	found, open := r.index.resolve(ev.Channel, ev.Type, about, trial)

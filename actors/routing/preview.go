@@ -3,6 +3,7 @@ package routing
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -157,6 +158,10 @@ func addCall(p *Preview, entry *registry.Entry, d *event.Delivery, now time.Time
 		p.Detail = "the request depends on the wedding and its linked booking"
 		return nil
 	}
+	if field := missingField(err); field != "" && d.WeddingID != "" && contract.FormatOf(conn) != nil {
+		p.Detail = "the request depends on the wedding, because the event has no " + field
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -172,4 +177,12 @@ func addCall(p *Preview, entry *registry.Entry, d *event.Delivery, now time.Time
 		p.Channels = []string{call.Event.Channel}
 	}
 	return m.err
+}
+
+// missingField returns the payload field that an error reports as missing, or "".
+func missingField(err error) string {
+	if refused, ok := errors.AsType[*contract.EncodeError](err); ok && refused.Reason == contract.ReasonMissing {
+		return refused.Field
+	}
+	return ""
 }

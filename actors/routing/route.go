@@ -86,6 +86,9 @@ func NewDelivery(ev *event.Event, in *event.Integration, vars map[string]string,
 	if ev.Waited > 0 {
 		news = &event.News{Since: ev.AcceptedAt.Add(-time.Duration(ev.Waited))}
 	}
+	if cause := ev.OwnIntent().Cause; cause != nil {
+		news = &event.News{Since: ev.AcceptedAt.Add(-time.Duration(ev.Waited)), Causes: []event.Cause{*cause}}
+	}
 	return &event.Delivery{
 		V: event.Version, ID: event.DeliveryID(ev.Channel, ev.ID, in.ID), EventID: ev.ID, EventSeq: ev.Seq, EventType: ev.Type,
 		Channel: ev.Channel, Integration: in.ID, Vendor: in.Vendor, Category: in.Category, Chat: in.Chat,
@@ -128,8 +131,6 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 		return event.ReasonLoop
 	case len(ev.Via) > r.MaxHops:
 		return event.ReasonHops
-	case IsChannelUpdate(ev) && !r.getsUpdates(match, ev.Channel):
-		return event.ReasonOther
 	case r.Registry.NotFor(ev, in, match.Vars) != "", r.Registry.OtherAgency(ev, in):
 		return event.ReasonOther
 	case in.ID == event.ParticipantsID && changesWedding(match, ev):
@@ -165,6 +166,11 @@ func EncodeFor(agency string, match registry.Match, ev *event.Event) (body []byt
 	}
 	if err := checkForwarded(&match.Entry.Integration, ev, mapped); err != nil {
 		return nil, err
+	}
+	if mapped.WeddingID == "" && contract.FormatOf(conn) != nil { // the payload or the channel may name the wedding
+		named := *mapped
+		named.WeddingID = ev.Wedding(match.Vars)
+		mapped = &named
 	}
 	return conn.Encode(mapped)
 }

@@ -8,47 +8,37 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 )
 
-// ChannelUpdates decides what must be published on the participants' channels. The wedding stores only what a channel lacks, so a
-// change that is published on all of them, as a patch is, adds nothing.
+// ChannelUpdates decides what the wedding must publish on the channels that follow it: the participants' and the couple's. It stores
+// only what a channel lacks, so a change that is published on all of them, as a patch is, adds nothing.
 type ChannelUpdates struct{ w *Wedding }
 
-// ChannelUpdates returns the rules that keep the participants' channels up to date.
+// ChannelUpdates returns the rules that keep the channels up to date.
 func (w *Wedding) ChannelUpdates() ChannelUpdates { return ChannelUpdates{w} }
 
-// ChannelLag is how a participant's channel differs from the wedding.
-type ChannelLag struct {
-	Missed map[string]MissedChange `json:"missed,omitempty"` // by fact
-	New    bool                    `json:"new,omitempty"`    // the channel has had nothing about the wedding
-
-	// Seq is the position of the last update, and Updated has the facts of the updates since the channel's last other event. An
-	// earlier event that is merged only now has been overwritten in those facts.
-	Seq     uint64   `json:"seq,omitempty"`
-	Updated []string `json:"updated,omitempty"`
-}
-
-// MissedChange is a fact whose current value a channel lacks.
-type MissedChange struct {
-	Known string    `json:"known,omitempty"` // the value that the channel has; see facts.CompactValue
-	Due   time.Time `json:"due"`             // until then, the change's own event may still arrive there
-}
-
-// ChannelUpdate is an event that must be published on a participant's channel.
+// ChannelUpdate is an event that must be published on a channel. Its Repeats has every fact that it includes, so it changes no wedding.
 type ChannelUpdate struct {
 	facts.Announcement
 	Channel string
-	ID      string // it is the same if the update is derived again after a crash
+	ID      string      // for an update without a cause; it is the same if the update is derived again after a crash
+	Cause   event.Stamp // see MissedChange
+	Note    bool        // it must have the note of its cause; it has no Facts if that is all
 }
 
-// followed returns the channels of the participants, except those who must not be notified. A couple's channel belongs to no participant.
-func (cu ChannelUpdates) followed() (channels []string) {
+// Followed returns the channels that follow the wedding.
+func (cu ChannelUpdates) Followed() []string {
+	return collect.AppendNew(cu.participantChannels(), cu.coupleChannels()...)
+}
+
+// participantChannels returns the channels of the participants, except those who must not be notified.
+func (cu ChannelUpdates) participantChannels() (channels []string) {
 	for _, p := range cu.w.Participants {
 		if p.Removed.IsZero() && cu.w.Private == nil && (p.Notify == nil || *p.Notify) {
 			channels = collect.AppendNew(channels, p.ChannelsOrDefault()...)
@@ -57,176 +47,42 @@ func (cu ChannelUpdates) followed() (channels []string) {
 	return slices.DeleteFunc(channels, isCouplesChannel)
 }
 
+func (cu ChannelUpdates) coupleChannels() []string {
+	if cu.w.Private != nil {
+		return nil
+	}
+	_, channels := cu.w.CoupleChannels(cu.w.ID)
+	return channels
+}
+
+// isCouplesChannel reports whether a channel belongs to no participant, even if one lists it.
 func isCouplesChannel(channel string) bool {
 	return strings.HasPrefix(channel, "couple:") || strings.HasPrefix(channel, "wedding:")
 }
 
 // rolesOn returns the participants whom a channel reaches.
 func (cu ChannelUpdates) rolesOn(channel string) []*team.Participant {
-	return collect.Filter(cu.w.Participants.Active(), func(p *team.Participant) bool { return slices.Contains(p.ChannelsOrDefault(), channel) })
-}
-
-// note compares the channels with the wedding after a change. causes are the statements that have been merged, if any.
-func (cu ChannelUpdates) note(before earlierState, changes []facts.Change, causes []*facts.Statement, now time.Time) {
-	w, due := cu.w, now.Add(messaging.SettleFor).UTC()
-	for _, channel := range cu.followed() {
-		heard := causes
-		if cu.awaitsRemoval(channel) { // the removal will follow them, so the participant's return must repeat their values
-			heard = nil
-		}
-		own := collect.First(heard, func(s *facts.Statement) bool { return s.Channel == channel })
-		switch {
-		case slices.Contains(before.channels, channel):
-		case len(causes) == 0:
-			cu.introduce(channel, now.UTC())
-		default:
-			cu.introduce(channel, due)
-		}
-		for _, c := range changes {
-			if c.Fact != facts.Schedule && (own == nil || w.Lags[channel].overwrites(own, c.Fact)) {
-				cu.miss(channel, c.Fact, MissedChange{Known: before.values[c.Fact], Due: due})
-			}
-		}
-		if before.list != w.listHash() && !hasList(heard, channel) { // a new start can move the items
-			cu.miss(channel, facts.Schedule, MissedChange{Known: before.list, Due: due})
-		}
-		for _, s := range heard {
-			if s.Channel == channel {
-				cu.missOutdated(s, due)
-			}
-		}
-		if w.Lags[channel] != nil {
-			cu.catchUp(channel, heard, due)
-			cu.forget(channel, before, now)
-		}
+	if isCouplesChannel(channel) {
+		return nil
 	}
-}
-
-// awaitsRemoval reports whether a removal has yet to be published on a channel.
-func (cu ChannelUpdates) awaitsRemoval(channel string) bool {
-	return slices.ContainsFunc(cu.w.Notices, func(n messaging.Notice) bool {
-		return n.Kind == messaging.NoticeChannel && n.Event.Channel == channel
+	return collect.Filter(cu.w.Participants, func(p *team.Participant) bool {
+		return p.Removed.IsZero() && slices.Contains(p.ChannelsOrDefault(), channel)
 	})
 }
 
-// missOutdated notes the values of a statement that have lost the merge although they are the last on its channel, as a replayed
-// webhook's may. A value that is later in the log reaches the channel after the statement in any case.
-func (cu ChannelUpdates) missOutdated(s *facts.Statement, due time.Time) {
-	for _, f := range cu.w.Interpret(s).Facts {
-		if f.Stamp != s.Stamp || f.Name == facts.Schedule && (s.Derived || s.Scope != "") { // it does not set the fact
-			continue
-		}
-		winner := cu.w.Facts[f.Name].Current()
-		isLast := winner.Stamp.Seq < s.Stamp.Seq && !cu.w.Lags[s.Channel].overwrites(s, startForDate(f.Name))
-		if isLast && !facts.Same(f.Name, f.Value, winner.Value) {
-			cu.miss(s.Channel, f.Name, MissedChange{Known: facts.CompactValue(f.Name, f.Value), Due: due})
-		}
-	}
-}
-
-func hasList(statements []*facts.Statement, channel string) bool {
-	return slices.ContainsFunc(statements, func(s *facts.Statement) bool {
-		return s.Channel == channel && facts.HasFact(s.Facts, facts.Schedule)
-	})
-}
-
-// overwrites reports whether an update has followed a statement on its channel with another value of a fact. lag may be nil.
-func (lag *ChannelLag) overwrites(s *facts.Statement, name string) bool {
-	return lag != nil && s.Stamp.Seq < lag.Seq && slices.Contains(lag.Updated, name)
-}
-
-// introduce notes that a channel lacks all facts.
-func (cu ChannelUpdates) introduce(channel string, due time.Time) {
-	collect.Put(&cu.w.Lags, channel, &ChannelLag{New: true})
-	for _, name := range cu.w.Facts.DeclaredNames() {
-		cu.miss(channel, name, MissedChange{Due: due})
-	}
-}
-
-// miss notes a change that a channel lacks, unless it lacks an earlier one of that fact.
-func (cu ChannelUpdates) miss(channel, name string, change MissedChange) {
-	name = startForDate(name)
-	if facts.IsSchedulePart(name) || name == facts.Delay { // the schedule and the start show them
-		return
-	}
-	lag := cmp.Or(cu.w.Lags[channel], &ChannelLag{})
-	if _, missed := lag.Missed[name]; !missed {
-		collect.Put(&lag.Missed, name, change)
-	}
-	collect.Put(&cu.w.Lags, channel, lag)
-}
-
-// startForDate returns the name under which events announce a fact.
-func startForDate(name string) string {
-	if name == facts.Date {
-		return facts.Start
-	}
-	return name
-}
-
-// catchUp notes the values that statements have brought to a channel.
-func (cu ChannelUpdates) catchUp(channel string, statements []*facts.Statement, due time.Time) {
+// owed returns the missed changes and notes that concern a channel's readers now. Other changes wait, for example while the wedding
+// is cancelled.
+func (cu ChannelUpdates) owed(channel string) (changes map[string]MissedChange, notes []MissedChange) {
 	lag := cu.w.Lags[channel]
-	for _, s := range statements {
-		if s.Channel != channel || facts.OnlyContext(s) {
-			continue
-		}
-		lag.New = false
-		for _, f := range cu.w.Interpret(s).Facts {
-			name := startForDate(f.Name)
-			if _, missed := lag.Missed[name]; missed && !lag.overwrites(s, name) {
-				lag.Missed[name] = MissedChange{Known: facts.CompactValue(name, f.Value), Due: due}
-			}
-		}
-		if s.Stamp.Seq > lag.Seq {
-			lag.Seq, lag.Updated = 0, nil
-		}
+	if lag == nil || len(lag.Missed)+len(lag.Notes) == 0 {
+		return nil, nil
 	}
-}
-
-// forget drops the changes that a channel no longer lacks. An update that was due may be in the log although the wedding has not
-// noted it, so the change that undoes its value is published too.
-func (cu ChannelUpdates) forget(channel string, before earlierState, now time.Time) {
-	lag := cu.w.Lags[channel]
-	if len(lag.Missed) > 0 {
-		current, sn := cu.w.Facts.Values(), cu.w.Snapshot()
-		suffices := func(name, known string) bool {
-			switch {
-			case name == facts.Schedule:
-				return sn.IsWholeList(known)
-			case facts.DecidesNeed(name) && !sn.Concerns(cu.rolesOn(channel), name, known): // such as another supplier's booking
-				return true
-			}
-			return facts.Same(name, known, current[name])
-		}
-		for name, c := range lag.Missed {
-			_, wasOwed := before.owed[channel][name]
-			switch {
-			case !suffices(name, c.Known):
-			case wasOwed && !c.Due.After(now) && !suffices(name, before.value(name)):
-				lag.Missed[name] = MissedChange{Known: before.value(name), Due: now.UTC()}
-			default:
-				delete(lag.Missed, name)
-			}
-		}
+	sn, roles := cu.w.Snapshot(), cu.rolesOn(channel)
+	if !sn.SendsUpdates() || len(roles) > 0 && !cu.w.Filter().Keeps(roles...) {
+		return nil, nil
 	}
-	if len(lag.Missed) == 0 && lag.Seq == 0 && !lag.New {
-		delete(cu.w.Lags, channel)
-	}
-}
-
-// owed returns the missed changes that concern a channel's participants now. Others wait, for example while the wedding is cancelled.
-func (cu ChannelUpdates) owed(channel string) map[string]MissedChange {
-	lag, sn := cu.w.Lags[channel], cu.w.Snapshot()
-	if len(lag.Missed) == 0 || !sn.SendsUpdates() {
-		return nil
-	}
-	roles := cu.rolesOn(channel)
-	if !cu.w.Filter().Keeps(roles...) {
-		return nil
-	}
-	owed := maps.Clone(lag.Missed)
-	maps.DeleteFunc(owed, func(name string, c MissedChange) bool {
+	changes = maps.Clone(lag.Missed)
+	maps.DeleteFunc(changes, func(name string, c MissedChange) bool {
 		switch {
 		case name == facts.Couple: // its event repeats the start
 			return sn.Released(roles)
@@ -237,62 +93,184 @@ func (cu ChannelUpdates) owed(channel string) map[string]MissedChange {
 		}
 		return !sn.Concerns(roles, name, c.Known)
 	})
-	if lag.New && owed[facts.Start].Due.IsZero() && owed[facts.Place].Due.IsZero() {
-		return nil // it is too early to introduce the wedding
+	if lag.New && changes[facts.Start].Due.IsZero() && changes[facts.Place].Due.IsZero() {
+		return nil, nil // it is too early to introduce the wedding
 	}
-	return owed
+	owed := &ChannelLag{Missed: changes}
+	return changes, collect.Filter(lag.Notes, func(c MissedChange) bool { return owed.misses(c.Cause) || !sn.Released(roles) })
 }
 
 // NextAt returns when the next update is due, or zero.
 func (cu ChannelUpdates) NextAt() (next time.Time) {
 	for channel := range cu.w.Lags {
-		for _, c := range cu.owed(channel) {
+		changes, notes := cu.owed(channel)
+		for _, c := range slices.AppendSeq(notes, maps.Values(changes)) {
 			next = times.Earlier(next, c.Due)
 		}
 	}
 	return next
 }
 
-// Due returns the updates that must be published now, in order. It forgets the channels that will get none any more.
+// HasNews reports whether an event's change or note may have to be passed on now.
+func (cu ChannelUpdates) HasNews(now time.Time) bool {
+	isDue := func(c MissedChange) bool { return c.hasCause() && !c.Due.After(now) }
+	for _, lag := range cu.w.Lags {
+		for _, c := range lag.Missed {
+			if isDue(c) {
+				return true
+			}
+		}
+		if slices.ContainsFunc(lag.Notes, isDue) {
+			return true
+		}
+	}
+	return false
+}
+
+// Due returns the updates that must be published now, in order. The copies of an event are adjacent. Due forgets the channels that
+// will get none any more.
 func (cu ChannelUpdates) Due(now time.Time) (all []ChannelUpdate) {
 	w := cu.w
+	w.adoptUnsettled()
 	if len(w.Lags) == 0 {
 		return nil
 	}
-	sn, followed := w.Snapshot(), cu.followed()
-	maps.DeleteFunc(w.Lags, func(channel string, _ *ChannelLag) bool { return sn.Over(now) || !slices.Contains(followed, channel) })
+	over, followed := w.Snapshot().Over(now), cu.Followed()
+	maps.DeleteFunc(w.Lags, func(channel string, _ *ChannelLag) bool { return over || !slices.Contains(followed, channel) })
+	announcer := announcer{w: w}
 	for _, channel := range slices.Sorted(maps.Keys(w.Lags)) {
-		known, since := map[string]string{}, now.Add(time.Nanosecond)
-		for name, c := range cu.owed(channel) {
-			if !c.Due.After(now) {
-				known[name], since = c.Known, times.Earlier(since, c.Due)
-			}
-		}
-		if len(known) == 0 {
+		if cu.awaitsRemoval(channel) { // a participant's return must follow the removal
 			continue
 		}
-		for _, a := range sn.AnnounceCurrent(slices.Collect(maps.Keys(known)), known) {
-			a.Derived = slices.Contains(a.Facts, facts.Schedule)
-			for _, name := range w.Facts.WithContext(a) {
-				collect.Put(&a.Repeats, startForDate(name), sn.Current(name).Stamp)
+		for _, due := range cu.takeDue(channel, now) {
+			for _, a := range announcer.announce(due) {
+				u := ChannelUpdate{Announcement: a, Channel: channel}
+				if !due.hasCause() {
+					u = cu.newUpdate(channel, a, due.Due)
+				}
+				u.Cause, u.Note = due.Cause, due.note
+				all = append(all, u)
 			}
-			all = append(all, cu.newUpdate(channel, a, since))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b ChannelUpdate) int {
+		if a.Cause.Seq == 0 && b.Cause.Seq == 0 {
+			return 0
+		}
+		return cmp.Or(cmp.Compare(a.Cause.Seq, b.Cause.Seq), facts.CompareAnnouncements(a.Announcement, b.Announcement),
+			slices.Compare(a.Payload, b.Payload))
+	})
+	return all
+}
+
+// dueChange is what a channel must get because of one cause, or of none.
+type dueChange struct {
+	MissedChange                   // the earliest
+	known        map[string]string // by fact, the value that the channel has
+	note         bool
+}
+
+// takeDue returns what a channel must get now. A change that is due but does not concern the channel is no longer news: it loses its
+// cause and its note, and follows as a repair if it concerns the channel later.
+func (cu ChannelUpdates) takeDue(channel string, now time.Time) (all []*dueChange) {
+	lag := cu.w.Lags[channel]
+	changes, notes := cu.owed(channel)
+	groupOf := func(c MissedChange) *dueChange {
+		due := collect.First(all, func(due *dueChange) bool { return facts.SamePublish(due.Cause, c.Cause) })
+		if due == nil {
+			due = &dueChange{MissedChange: c, known: map[string]string{}}
+			all = append(all, due)
+		}
+		due.Due = times.Earlier(due.Due, c.Due)
+		return due
+	}
+	for name, c := range lag.Missed {
+		_, owed := changes[name]
+		switch {
+		case c.Due.After(now):
+		case owed:
+			groupOf(c).known[name] = c.Known
+		default:
+			lag.Missed[name] = MissedChange{Known: c.Known, Due: c.Due}
+		}
+	}
+	lag.Notes = notes
+	for _, c := range notes {
+		if !c.Due.After(now) || slices.ContainsFunc(all, func(due *dueChange) bool { return facts.SamePublish(due.Cause, c.Cause) }) {
+			due := groupOf(c)
+			due.Cause, due.note = c.Cause, true // only the copy on the couple's channel may pass on its note
 		}
 	}
 	return all
+}
+
+// announcer builds the events for what channels lack. Most channels lack the same, so it keeps its last result.
+type announcer struct {
+	w      *Wedding
+	last   *dueChange
+	events []facts.Announcement
+}
+
+func (an *announcer) announce(due *dueChange) []facts.Announcement {
+	if an.last != nil && an.last.Cause == due.Cause && maps.Equal(an.last.known, due.known) {
+		return an.events
+	}
+	sn := an.w.Snapshot()
+	an.last, an.events = due, sn.AnnounceCurrent(slices.Collect(maps.Keys(due.known)), due.known)
+	if len(due.known) == 0 {
+		an.events = []facts.Announcement{facts.AnnounceNothing(sn.CoupleID(), an.w.Facts.Values()[facts.Start])}
+	}
+	for i := range an.events {
+		a := &an.events[i]
+		a.Derived = slices.Contains(a.Facts, facts.Schedule)
+		if due.hasCause() && len(a.Facts) > 0 {
+			a.Payload = sn.PayloadWithHolder(*a)
+		}
+		for _, name := range an.w.Facts.WithContext(*a) {
+			stamp := sn.Current(name).Stamp
+			if due.hasCause() && slices.Contains(a.Facts, startForDate(name)) {
+				stamp = due.Cause
+			}
+			collect.Put(&a.Repeats, startForDate(name), stamp)
+		}
+	}
+	return an.events
 }
 
 func (cu ChannelUpdates) newUpdate(channel string, a facts.Announcement, since time.Time) ChannelUpdate {
 	return ChannelUpdate{Announcement: a, Channel: channel, ID: shorthash.Of(fmt.Sprint(cu.w.Key(), " ", since.UnixNano(), a.Type, string(a.Payload)), 12)}
 }
 
-// Published notes that a result of Due is in the log at a position.
+// Published notes that a result of Due is in the log at a position. If a mapping takes it, also call AwaitRouting.
 func (cu ChannelUpdates) Published(u ChannelUpdate, seq uint64) {
-	lag := cu.w.Lags[u.Channel]
+	lag := cu.ensureLag(u.Channel)
 	lag.New, lag.Seq = false, max(lag.Seq, seq)
 	lag.Updated = collect.AppendNew(lag.Updated, slices.Sorted(maps.Keys(u.Repeats))...)
 	for _, name := range u.Facts {
 		delete(lag.Missed, name)
+	}
+	if u.Cause.Seq != 0 {
+		lag.forgetNote(u.Cause)
+		lag.PassedOn = collect.AppendNew(lag.PassedOn, u.Facts...)
+	}
+}
+
+// ForgetCause turns the changes of an event into repairs, and drops its note. Call it if the event is no longer in the log.
+func (cu ChannelUpdates) ForgetCause(cause event.Stamp) {
+	for _, lag := range cu.w.Lags {
+		for name, c := range lag.Missed {
+			if facts.SamePublish(c.Cause, cause) {
+				lag.Missed[name] = MissedChange{Known: c.Known, Due: c.Due}
+			}
+		}
+	}
+	cu.ForgetNote(cause)
+}
+
+// ForgetNote drops the note of an event. Call it if the event turns out to have none.
+func (cu ChannelUpdates) ForgetNote(cause event.Stamp) {
+	for _, lag := range cu.w.Lags {
+		lag.forgetNote(cause)
 	}
 }
 

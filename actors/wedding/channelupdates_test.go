@@ -2,7 +2,7 @@ package wedding_test
 
 import (
 	"encoding/json"
-	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +13,10 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 )
 
-const floristsChannel = "supplier:dashboard:1"
+const (
+	floristsChannel = "supplier:dashboard:1"
+	couplesChannel  = "couple:updates:w"
+)
 
 // channelStage returns a wedding whose florist has been introduced on the florist's channel.
 func channelStage(t *testing.T) *stage {
@@ -37,11 +40,11 @@ func (s *stage) accept(channel, payload string) *facts.Statement {
 	return st
 }
 
-// wantChannelUpdates lets the changes settle, and publishes the updates. It checks that there is one for each text.
+// wantChannelUpdates waits for the product, and publishes the updates. It checks that the florist's channel gets one for each text.
 func (s *stage) wantChannelUpdates(texts ...string) {
 	s.t.Helper()
-	s.now = s.now.Add(messaging.SettleFor)
-	updates := s.ChannelUpdates().Due(s.now)
+	s.now = s.now.Add(wedding.ProductWait)
+	updates := s.publishUpdates(floristsChannel)
 	if len(updates) != len(texts) {
 		s.t.Fatalf("%d updates are due, want %v", len(updates), texts)
 	}
@@ -49,9 +52,19 @@ func (s *stage) wantChannelUpdates(texts ...string) {
 		if !strings.Contains(string(u.Payload), texts[i]) {
 			s.t.Errorf("the update is %s, want %s", u.Payload, texts[i])
 		}
+	}
+}
+
+// publishUpdates publishes and routes the updates that are due, and returns those on a channel.
+func (s *stage) publishUpdates(channel string) (own []wedding.ChannelUpdate) {
+	for _, u := range s.ChannelUpdates().Due(s.now) {
 		s.seq++
 		s.ChannelUpdates().Published(u, s.seq)
+		if u.Channel == channel {
+			own = append(own, u)
+		}
 	}
+	return own
 }
 
 func TestAnUpdateThatOverwritesANewerEventIsCorrected(t *testing.T) {
@@ -68,30 +81,126 @@ func TestAnUpdateThatOverwritesANewerEventIsCorrected(t *testing.T) {
 	}
 }
 
-func TestAnUpdateHasTheSameIDAfterACrash(t *testing.T) {
+func TestAnUpdateIsTheSameAfterACrash(t *testing.T) {
 	t.Parallel()
 	s := channelStage(t)
-	seen := map[string]bool{}
-	for _, venue := range []string{"Mill", "Barn", "Mill", "Barn"} {
-		s.Merge(s.now, s.accept("planning", fmt.Sprintf(`{"venue":%q}`, venue)))
-		stored, err := event.Encode(s.Wedding)
-		s.must(err)
-		var successor wedding.Wedding
-		s.must(event.Decode(stored, &successor))
-		successor.SetPolicy(s)
-		id := s.ChannelUpdates().Due(s.now.Add(messaging.SettleFor))[0].ID
-		if again := successor.ChannelUpdates().Due(s.now.Add(time.Minute))[0].ID; again != id || seen[id] {
-			t.Errorf("the update has the IDs %s and %s, after %v", id, again, seen)
+	s.join("dj", "2")
+	s.Merge(s.now, s.accept(couplesChannel, `{"venue":"Mill","notes":"It is going to rain"}`))
+	stored, err := event.Encode(s.Wedding)
+	s.must(err)
+	var successor wedding.Wedding
+	s.must(event.Decode(stored, &successor))
+	successor.SetPolicy(s)
+	first, again := s.ChannelUpdates().Due(s.now), successor.ChannelUpdates().Due(s.now.Add(time.Minute))
+	if len(first) != 3 || !reflect.DeepEqual(first, again) {
+		t.Errorf("the updates are %+v and then %+v; want the DJ's introduction and the change on both channels", first, again)
+	}
+}
+
+func TestOnlyAChangeThatTheProductAddressesToASupplierWaits(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		channel string
+		author  facts.Owner
+		copies  int
+		waits   bool
+	}{
+		"on the couple's channel":        {channel: couplesChannel},
+		"by a form":                      {channel: "planning"},
+		"by a supplier":                  {channel: floristsChannel, author: facts.Owner{"supplierId": "1"}},
+		"to a supplier":                  {channel: floristsChannel, waits: true},
+		"before the other copies arrive": {channel: couplesChannel, copies: 3, waits: true},
+	} {
+		s := channelStage(t)
+		s.join("dj", "2")
+		s.wantChannelUpdates()
+		st := s.accept(c.channel, `{"schedule":["13:00 Flowers"]}`)
+		st.Author, st.Copies = c.author, c.copies
+		s.Merge(s.now, st)
+		underway := s.ChannelUpdates().Underway(s.Participants.ParticipantsOf("supplierId=2"), s.now)
+		if due := s.publishUpdates("supplier:dashboard:2"); (len(due) == 0) != c.waits || underway != c.waits {
+			t.Errorf("%s: the DJ's channel gets %+v at once, and the change is underway: %t", name, due, underway)
 		}
-		seen[id] = true
-		s.wantChannelUpdates(venue)
+	}
+}
+
+func TestOnlyANoteOnTheCouplesChannelTravels(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		channel, payload string
+		updates          int
+		note             bool
+	}{
+		{couplesChannel, `{"venue":"Mill","notes":"Rain"}`, 1, true},
+		{couplesChannel, `{"notes":"Rain"}`, 1, true},
+		{couplesChannel, `{"venue":"Mill"}`, 1, false},
+		{couplesChannel, `{"supplierId":"1","notes":"Your fee"}`, 1, true},
+		{couplesChannel, `{"supplierId":"2","notes":"Your fee"}`, 0, false},
+		{couplesChannel, `{"supplierId":"2","venue":"Mill","notes":"Your fee"}`, 1, false},
+		{"planning", `{"venue":"Mill","notes":"Rain"}`, 1, false},
+		{"planning", `{"notes":"Rain"}`, 0, false},
+	} {
+		s := channelStage(t)
+		st := s.accept(c.channel, c.payload)
+		s.Merge(s.now, st)
+		s.Merge(s.now, st) // as after a takeover
+		if got := s.publishUpdates(floristsChannel); len(got) != c.updates || len(got) > 0 && got[0].Note != c.note {
+			t.Errorf("%s on %s causes %+v", c.payload, c.channel, got)
+		}
+	}
+}
+
+func TestTheNoteOfAnOutdatedChangeStays(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	late := s.accept(couplesChannel, `{"venue":"Barn","notes":"We meet at the barn"}`)
+	s.Merge(s.now, s.accept(couplesChannel, `{"venue":"Mill"}`))
+	s.wantChannelUpdates("Mill")
+	s.Merge(s.now, late)
+	s.wantChannelUpdates()
+}
+
+func TestANoteOutlivesItsChange(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	s.Merge(s.now, s.accept(couplesChannel, `{"venue":"Mill","notes":"Rain"}`))
+	s.Merge(s.now, s.accept(couplesChannel, `{"venue":"Barn"}`))
+	got := s.publishUpdates(floristsChannel)
+	if len(got) != 2 || !got[0].Note || len(got[0].Facts) > 0 || got[1].Note || !strings.Contains(string(got[1].Payload), "Barn") {
+		t.Errorf("the updates are %+v, want the note and then the barn", got)
+	}
+}
+
+func TestTheCouplesChannelGetsChangesButNoBookings(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	s.state("booking.cancelled", floristsBooking)
+	s.state("wedding.cancelled", `{}`)
+	if got := s.publishUpdates(couplesChannel); len(got) != 1 || got[0].Type != event.TypeWeddingCancelled {
+		t.Errorf("the couple's channel gets %+v, want only the wedding's cancellation", got)
+	}
+}
+
+func TestAChangeThatRelease18HadYetToSendKeepsItsNote(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	s.Merge(s.now, s.accept(floristsChannel, `{"venue":"Mill"}`))
+	note, err := event.Encode(event.Stamp{At: 1, Accepted: 1, Seq: 7})
+	s.must(err)
+	s.must(event.Decode([]byte(`{
+		"unsettled": [{"event":{"id":"e","type":"timeline.updated"},"version":2,"facts":["place"],"note":`+string(note)+`}],
+		"lags": {"supplier:dashboard:1": {"missed": {"place": {"known":"Barn","due":"2020-01-01T00:00:00Z"}}}}
+	}`), s.Wedding))
+	if got := s.publishUpdates(floristsChannel); len(got) != 1 || !got[0].Note || got[0].Cause.Seq != 7 {
+		t.Errorf("the updates are %+v, want one with the note of event 7", got)
 	}
 }
 
 func TestAChangeOnEveryChannelLeavesNothingToStore(t *testing.T) {
 	t.Parallel()
 	s := channelStage(t)
-	s.Merge(s.now, s.accept("planning", `{"venue":"Mill"}`), s.accept(floristsChannel, `{"venue":"Mill"}`))
+	s.Lags = nil
+	s.Merge(s.now, s.accept(couplesChannel, `{"venue":"Mill"}`), s.accept(floristsChannel, `{"venue":"Mill"}`))
 	if len(s.Lags) > 0 {
 		t.Errorf("the wedding stores %+v", s.Lags[floristsChannel])
 	}
@@ -181,12 +290,17 @@ func TestAnOutdatedEventOnAChannelIsCorrected(t *testing.T) {
 
 func TestAnUpdateThatMayHaveBeenPublishedIsUndone(t *testing.T) {
 	t.Parallel()
-	for wait, want := range map[time.Duration][]string{0: nil, messaging.SettleFor: {`"venue":"Mill"`}} {
+	for wait, want := range map[time.Duration][]string{0: nil, wedding.ProductWait: {`"venue":"Mill"`}} {
 		s := channelStage(t)
+		toDJ := func(payload string) {
+			st := s.accept("supplier:dashboard:2", payload)
+			st.ChannelOwner = facts.Owner{"supplierId": "2"}
+			s.Merge(s.now, st)
+		}
 		s.Merge(s.now, s.accept(floristsChannel, `{"venue":"Mill"}`))
-		s.Merge(s.now, s.accept("planning", `{"venue":"Barn"}`))
+		toDJ(`{"venue":"Barn"}`)
 		s.now = s.now.Add(wait)
-		s.Merge(s.now, s.accept("planning", `{"venue":"Mill"}`))
+		toDJ(`{"venue":"Mill"}`)
 		s.wantChannelUpdates(want...)
 		s.wantChannelUpdates()
 	}
@@ -196,7 +310,7 @@ func TestACancellationThatMayHaveBeenPublishedIsUndone(t *testing.T) {
 	t.Parallel()
 	s := channelStage(t)
 	s.state("booking.cancelled", floristsBooking)
-	s.now = s.now.Add(messaging.SettleFor)
+	s.now = s.now.Add(wedding.ProductWait)
 	s.state("booking.confirmed", floristsBooking)
 	s.wantChannelUpdates("b1")
 }

@@ -43,6 +43,14 @@ func (cs Conflicts) Dismiss(fact string) bool {
 	return cs.w.dismissProblem(fact) || cs.w.acceptWarning(fact) || ok
 }
 
+// Reject is like Dismiss. If the conflict is a proposal, it also corrects the systems that have the proposed value.
+func (cs Conflicts) Reject(dir Directory, fact string, now time.Time) bool {
+	if c, ok := cs.about(fact); ok && c.Kind == facts.Disputed {
+		cs.w.Messenger().RejectProposal(cs.w.Bind(dir), fact, now)
+	}
+	return cs.Dismiss(fact)
+}
+
 func (cs Conflicts) about(name string) (facts.Conflict, bool) {
 	if p := cs.w.Participants.HolderOf(name); p != nil {
 		if cs.w.Snapshot().Withdrawn(p.Owner) { // the row shows the cancellation

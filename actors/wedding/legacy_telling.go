@@ -11,18 +11,23 @@ import (
 // Release 1.7 sent changes only to some participants, and to the couple only on their own channel. The upgrade must not send a message,
 // so the others are listed for the planner until she asks them, or until the wedding changes.
 
-// AdoptNotifying goes on keeping the participants up to date for whom an earlier release has done that because of its settings.
-func (w *Wedding) AdoptNotifying() {
-	if w.Notifying {
-		w.Notifying = false
-		w.notifyByDefault()
+// adoptNotifying goes on keeping the participants up to date if an earlier release has done that because of its settings. It reports
+// whether that was so.
+func (w *Wedding) adoptNotifying() bool {
+	if !w.Notifying {
+		return false
 	}
+	w.Notifying = false
+	w.notifyByDefault()
+	return true
 }
 
-// beginTelling ends the wait of those whom an earlier release has left out.
-func (w *Wedding) beginTelling() {
-	w.Telling = true
-	w.notifyByDefault()
+// beginTelling ends the wait of those whom an earlier release has left out, if the statements of a change are news.
+func (w *Wedding) beginTelling(statements []*facts.Statement) {
+	if w.Private == nil && slices.ContainsFunc(statements, func(s *facts.Statement) bool { return !s.Quiet && !s.Silent }) {
+		w.Telling = true
+		w.notifyByDefault()
+	}
 }
 
 func (w *Wedding) notifyByDefault() {

@@ -6,18 +6,16 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/times"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// BringUpToDate adds a notice for each address and system of a participant or the couple that differs from the wedding. It returns
-// when it must be called again, or zero.
+// BringUpToDate calls [messaging.Messenger.BringUpToDate].
 func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
-	next = w.updateCouple(dir, now)
-	return times.Earlier(next, w.Messenger().BringUpToDate(w.Bind(dir), now))
+	w.updateCouple(dir, now)
+	return w.Messenger().BringUpToDate(w.Bind(dir), now)
 }
 
 // Welcome calls [messaging.Messenger.Welcome]. A participant who is now kept up to date is introduced on the participant's channels,
@@ -92,7 +90,7 @@ func (w *Wedding) Route(dir Directory, to []tracking.Address, owner facts.Owner,
 // DelayRecipients returns the addresses that will be told about the current delay. It changes the wedding, so use it on a copy.
 func (w *Wedding) DelayRecipients(dir Directory) (all []tracking.Address) {
 	if at := runsheet.DelayedAt(w.Facts); !at.IsZero() {
-		w.Notices = nil
+		w.Notices, w.Unrouted = nil, nil
 		w.BringUpToDate(dir, at.Add(runsheet.DelayWait))
 	}
 	for _, n := range w.Notices {

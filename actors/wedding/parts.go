@@ -50,7 +50,6 @@ type parts struct {
 	filter    reach.Filter
 	book      answers.Book
 	table     messaging.Table
-	recent    messaging.RecentChanges
 	messenger messaging.Messenger
 	reminder  messaging.Reminder
 }
@@ -68,11 +67,8 @@ func (w *Wedding) parts() *parts {
 		Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Recipients: &w.Recipients, Tracker: &p.tracker,
 		People: &w.People, Remarks: w.RemarkLog(), Book: &p.book,
 	}
-	p.recent = messaging.RecentChanges{
-		List: &w.Unsettled, Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Tracker: &p.tracker, Filter: &p.filter,
-	}
 	p.messenger = messaging.Messenger{
-		Queue: w.Queue(), Recent: &p.recent, Sequence: &w.Sequence,
+		Queue: w.Queue(), Channels: w.ChannelUpdates(), Adjusting: &w.Adjusting, Sequence: &w.Sequence,
 		Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Recipients: &w.Recipients, Tracker: &p.tracker,
 		Filter: &p.filter, People: &w.People, Book: &p.book, Table: &p.table,
 	}

@@ -32,7 +32,14 @@ func (sc Screener) Screen(ev *event.Event, s *facts.Statement) *event.Event {
 	proposal.ID = "proposal_" + ev.DedupKey() // a webhook's ID can be used on only one channel
 	intent, current := ev.OwnIntent(), sc.w.Snapshot().ValuesWithList()
 	intent.Repeats, ev.Intent = maps.Clone(intent.Repeats), &intent
-	for name := range refused {
+	intent.Covering = true // its note is about the proposal too, so it must not reach people on its own
+	restored := slices.Collect(maps.Keys(refused))
+	for _, name := range s.Repeated { // such as an end that would have moved with the date
+		if cause := sc.w.Facts.Cause(name); cause != "" && isRefused(startForDate(cause)) {
+			restored = append(restored, name)
+		}
+	}
+	for _, name := range restored {
 		f := facts.Declared(name)
 		delete(payload, f.Field)
 		delete(payload, f.PreviousField())

@@ -128,6 +128,16 @@ func (r *Recovery) settled() int {
 	return r.Restores
 }
 
+// Review ends the wait for a review, and sends every recipient the current facts. It reports whether the wedding was awaiting review.
+func (w *Wedding) Review(dir Directory, now time.Time) bool {
+	w.Messenger().DoubtRestored(now)
+	awaited := w.Recovery.Review()
+	if awaited {
+		w.Messenger().RepeatAfterReview(w.Bind(dir), now)
+	}
+	return awaited
+}
+
 // Review notes that a planner has checked the wedding. It reports whether the wedding was awaiting that.
 func (r *Recovery) Review() bool {
 	awaited := r.Gap != nil

@@ -24,7 +24,7 @@ func (w *Wedding) Interpret(s *facts.Statement) *facts.Statement {
 // limitToSay turns the values that a supplier may not set into proposals. Suppliers decide their own items and bookings, and a venue
 // also what it provides. The result is s itself if nothing differs.
 func (sc Screener) limitToSay(s *facts.Statement) *facts.Statement {
-	if !sc.isSuppliers(s) || facts.OnlyContext(s) {
+	if s.PassedOn || !sc.isSuppliers(s) || facts.OnlyContext(s) {
 		return s
 	}
 	cancelled := sc.cancelledBefore(s)

@@ -71,6 +71,7 @@ func (pv Privacy) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	maps.DeleteFunc(pv.w.People, s.person)
 	pv.w.noteChanges(pv.w.currentState(), now) // for the sheets of those who are gone
 	maps.DeleteFunc(pv.w.Lags, s.lag)
+	maps.DeleteFunc(pv.w.Unrouted, func(channel string, _ uint64) bool { return s.refers("channel", channel) })
 	pv.w.Remarks = slices.DeleteFunc(pv.w.Remarks, s.remark)
 	pv.w.Notices = slices.DeleteFunc(pv.w.Notices, func(n messaging.Notice) bool {
 		s.answer(n.Answer)
@@ -116,9 +117,11 @@ func (s *scrubber) channels(all []string) []string {
 
 // lag reports whether a channel is the subject's, and otherwise removes the subject from the values that the channel has.
 func (s *scrubber) lag(channel string, lag *ChannelLag) bool {
-	lag.Updated = slices.DeleteFunc(lag.Updated, func(name string) bool { return s.finds("booking", name) })
+	isBooking := func(name string) bool { return s.finds("booking", name) }
+	lag.Updated = slices.DeleteFunc(lag.Updated, isBooking)
+	lag.PassedOn = slices.DeleteFunc(lag.PassedOn, isBooking)
 	for name, c := range lag.Missed {
-		if s.finds("booking", name) {
+		if isBooking(name) {
 			delete(lag.Missed, name)
 		} else if s.clear(name, &c.Known) {
 			lag.Missed[name] = c

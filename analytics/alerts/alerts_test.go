@@ -13,9 +13,9 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 )
@@ -26,7 +26,7 @@ type world struct {
 	now     time.Time
 	book    *live.Book
 	bucket  *buckets.Bucket
-	pairs   []analytics.BurnPair
+	pairs   []model.BurnPair
 	broken  error  // returned by Burn
 	refused error  // returned by Publish
 	closed  string // a channel on which Publish fails
@@ -43,7 +43,7 @@ func newWorld(t *testing.T) *world {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = log.Close(context.Background()) })
-	w := &world{t: t, vendorOf: map[string]string{}, now: time.Date(2027, 6, 12, 14, 0, 0, 0, time.UTC), pairs: append(analytics.BurnPairs(), live.SuddenPair())}
+	w := &world{t: t, vendorOf: map[string]string{}, now: time.Date(2027, 6, 12, 14, 0, 0, 0, time.UTC), pairs: append(model.BurnPairs(), live.SuddenPair())}
 	if w.bucket, err = log.KV(t.Context(), "config"); err != nil {
 		t.Fatal(err)
 	}
@@ -52,8 +52,8 @@ func newWorld(t *testing.T) *world {
 }
 
 // Burn returns the burn rates from the book.
-func (w *world) Burn(context.Context) ([]analytics.BurnRow, time.Time, error) {
-	r := w.book.Report(live.Query{By: analytics.ByVendor, Last: 60, Series: true})
+func (w *world) Burn(context.Context) ([]model.BurnRow, time.Time, error) {
+	r := w.book.Report(live.Query{By: model.ByVendor, Last: 60, Series: true})
 	return r.Burn(w.now, w.pairs...), r.Young(w.now), w.broken
 }
 
@@ -61,7 +61,7 @@ const stateKey = "alert.slo"
 
 // Recent returns the outcomes from the book. An integration has an owner if its ID begins with "crm-".
 func (w *world) Recent(_ context.Context, window time.Duration) (all []alerts.Outcome) {
-	for _, row := range w.book.Report(live.Query{By: analytics.ByIntegration, Last: int(window / time.Minute)}).Rows {
+	for _, row := range w.book.Report(live.Query{By: model.ByIntegration, Last: int(window / time.Minute)}).Rows {
 		o := alerts.Outcome{Vendor: w.vendorOf[row.Key], Integration: row.Key, Name: row.Key, Tally: row.Minutes[0].Outcomes()}
 		if strings.HasPrefix(row.Key, "crm-") {
 			o.Owner = row.Key
@@ -333,9 +333,9 @@ func TestMissingDataDoesNotResolveAnAlert(t *testing.T) {
 func TestSeverities(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.pairs = []analytics.BurnPair{
-		{Short: 5 * time.Minute, Long: time.Hour, Threshold: 14.4, Severity: analytics.SeverityPage},
-		{Short: 10 * time.Minute, Long: time.Hour, Threshold: 1, Severity: analytics.SeverityTicket},
+	w.pairs = []model.BurnPair{
+		{Short: 5 * time.Minute, Long: time.Hour, Threshold: 14.4, Severity: model.SeverityPage},
+		{Short: 10 * time.Minute, Long: time.Hour, Threshold: 1, Severity: model.SeverityTicket},
 	}
 	e := w.evaluator()
 	w.deliver("slack", 980, 20, 0) // rate 4
@@ -507,7 +507,7 @@ type counted struct {
 	third chan struct{}
 }
 
-func (c *counted) Burn(ctx context.Context) ([]analytics.BurnRow, time.Time, error) {
+func (c *counted) Burn(ctx context.Context) ([]model.BurnRow, time.Time, error) {
 	switch c.n++; c.n {
 	case 1:
 		return nil, time.Time{}, errors.New("not yet")
@@ -528,7 +528,7 @@ func FuzzState(f *testing.F) {
 
 type none struct{}
 
-func (none) Burn(context.Context) ([]analytics.BurnRow, time.Time, error) {
+func (none) Burn(context.Context) ([]model.BurnRow, time.Time, error) {
 	return nil, time.Time{}, nil
 }
 func (none) Publish(context.Context, alerts.Notice) error { return nil }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Burn rates are measured by vendor, but a vendor such as webhook has the systems of many parties. The recent outcomes of each
@@ -20,25 +20,25 @@ const recently = 5 * time.Minute
 type Outcome struct {
 	Scope
 	Name, Owner string // as in [Subject]
-	analytics.Tally
+	model.Tally
 }
 
 // blamed has the burns of one scope.
 type blamed struct {
-	burns  []analytics.Burn
+	burns  []model.Burn
 	mostly string // the name of the owner's integration that has caused most of them, if any
 }
 
 // blame assigns each vendor's burns to a scope. It adds the burns of the integrations for which the operator is responsible, because
 // the vendor's other deliveries can outnumber theirs.
-func (s *state) blame(ctx context.Context, burns map[string][]analytics.Burn, cfg *Config) map[Scope]blamed {
+func (s *state) blame(ctx context.Context, burns map[string][]model.Burn, cfg *Config) map[Scope]blamed {
 	recent, open := map[string][]Outcome{}, map[string][]Scope{} // by vendor
 	for _, key := range slices.Sorted(maps.Keys(s.Alerts)) {
 		a := s.Alerts[key]
 		open[a.Vendor] = append(open[a.Vendor], a.Scope)
 	}
 	all := map[Scope]blamed{}
-	add := func(scope Scope, b analytics.Burn, mostly string) {
+	add := func(scope Scope, b model.Burn, mostly string) {
 		if !slices.Contains(open[scope.Vendor], scope) {
 			if len(open[scope.Vendor]) >= namesShown {
 				scope.Integration = ""
@@ -47,12 +47,12 @@ func (s *state) blame(ctx context.Context, burns map[string][]analytics.Burn, cf
 		}
 		all[scope] = blamed{append(all[scope].burns, b), cmp.Or(all[scope].mostly, mostly)}
 	}
-	pair := analytics.BurnPairs()[0]
+	pair := model.BurnPairs()[0]
 	pair.Short, pair.Long = recently, recently
 	for _, o := range cfg.Recent(ctx, recently) {
 		recent[o.Vendor] = append(recent[o.Vendor], o)
 		for _, objective := range objectives() {
-			b := analytics.NewBurn(objective, pair, func(time.Duration) analytics.Tally { return o.Tally })
+			b := model.NewBurn(objective, pair, func(time.Duration) model.Tally { return o.Tally })
 			if o.Owner == "" && b.Burning && b.Long.Bad >= cfg.MinFailures {
 				add(o.Scope, b, "")
 			}
@@ -77,7 +77,7 @@ func (s *state) blame(ctx context.Context, burns map[string][]analytics.Burn, cf
 			case parties == 0 && len(open[vendor]) > 0: // a long window outlasts the failures that have been reported
 				scope = open[vendor][0]
 			}
-			b.Severity = analytics.SeverityTicket
+			b.Severity = model.SeverityTicket
 			add(scope, b, culprit.Name)
 		}
 	}
@@ -86,7 +86,7 @@ func (s *state) blame(ctx context.Context, burns map[string][]analytics.Burn, cf
 
 // culpritOf counts the deliveries that have missed an objective, and their parties. If one party has most of those deliveries, it also
 // returns one of that party's integrations.
-func culpritOf(recent []Outcome, objective analytics.Objective) (culprit Outcome, parties int, all uint64) {
+func culpritOf(recent []Outcome, objective model.Objective) (culprit Outcome, parties int, all uint64) {
 	var most uint64
 	byParty := map[string]uint64{}
 	for _, o := range recent {

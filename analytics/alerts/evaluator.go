@@ -11,14 +11,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // Source reports each vendor's current burn rates, for all window pairs that it has data for.
 type Source interface {
 	// Burn also returns the time since which its data is complete, or the zero time if it covers every window.
-	Burn(ctx context.Context) (rows []analytics.BurnRow, since time.Time, err error)
+	Burn(ctx context.Context) (rows []model.BurnRow, since time.Time, err error)
 }
 
 // Ledger stores a single value durably.

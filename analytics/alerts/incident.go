@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Kind is the type of an incident.
@@ -36,20 +36,20 @@ const (
 // incidents with the same text. A shared account or an integration without an owner has at most one, and so do all
 // other integrations of a vendor together.
 type Incident struct {
-	ID           string             `json:"id" doc:"Stays the same for the duration of the incident."`
-	Kind         Kind               `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop,behind,setup" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late. setup: a setting needs an admin's attention."`
-	Vendor       string             `json:"vendor,omitempty" doc:"The affected vendor."`
-	Integration  string             `json:"integration,omitempty" doc:"Set if the incident is about one shared account, or one integration without an owner."`
-	Severity     analytics.Severity `json:"severity" enum:"page,ticket" doc:"page: an operator must act now. ticket: it can wait for working hours, or only a few owners are affected."`
-	Text         string             `json:"text" doc:"A one-sentence description of the incident."`
-	What         string             `json:"what" doc:"The part of text before the start time."`
-	Since        time.Time          `json:"since"`
-	Effect       string             `json:"effect,omitempty" doc:"The part of text after the start time, which describes the impact."`
-	Cause        string             `json:"cause,omitempty" doc:"The most common error of the affected integrations, such as HTTP 503. For the kind behind, what limits wedsync."`
-	Integrations int                `json:"integrations" doc:"The number of affected integrations."`
-	Waiting      uint64             `json:"waiting" doc:"The number of events pending for the affected integrations."`
-	Weddings     int                `json:"weddings" doc:"The number of weddings with pending events. It may be too low if the backlog is large."`
-	Next         string             `json:"next,omitempty" doc:"The day of the next affected wedding, according to its events: a date, or a time with its UTC offset."`
+	ID           string         `json:"id" doc:"Stays the same for the duration of the incident."`
+	Kind         Kind           `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop,behind,setup" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late. setup: a setting needs an admin's attention."`
+	Vendor       string         `json:"vendor,omitempty" doc:"The affected vendor."`
+	Integration  string         `json:"integration,omitempty" doc:"Set if the incident is about one shared account, or one integration without an owner."`
+	Severity     model.Severity `json:"severity" enum:"page,ticket" doc:"page: an operator must act now. ticket: it can wait for working hours, or only a few owners are affected."`
+	Text         string         `json:"text" doc:"A one-sentence description of the incident."`
+	What         string         `json:"what" doc:"The part of text before the start time."`
+	Since        time.Time      `json:"since"`
+	Effect       string         `json:"effect,omitempty" doc:"The part of text after the start time, which describes the impact."`
+	Cause        string         `json:"cause,omitempty" doc:"The most common error of the affected integrations, such as HTTP 503. For the kind behind, what limits wedsync."`
+	Integrations int            `json:"integrations" doc:"The number of affected integrations."`
+	Waiting      uint64         `json:"waiting" doc:"The number of events pending for the affected integrations."`
+	Weddings     int            `json:"weddings" doc:"The number of weddings with pending events. It may be too low if the backlog is large."`
+	Next         string         `json:"next,omitempty" doc:"The day of the next affected wedding, according to its events: a date, or a time with its UTC offset."`
 
 	Backlog IncidentBacklog `json:"backlog,omitzero" required:"false" doc:"Set for the kind behind, if the key may see the cause."`
 
@@ -123,7 +123,7 @@ func (i *Incident) scope() Scope { return Scope{i.Vendor, i.Integration} }
 // Burning is a scope whose error budget is burning.
 type Burning struct {
 	Scope
-	Severity analytics.Severity
+	Severity model.Severity
 	Since    time.Time
 	Lately   string    // such as "31 of 300 deliveries failed in 5 min"
 	At       time.Time // when Lately was measured
@@ -214,7 +214,7 @@ func (f *Facts) system() (all []Incident) {
 			all[i].Since = f.Now
 		}
 		if all[i].Kind == Setup {
-			all[i].Severity = analytics.SeverityTicket
+			all[i].Severity = model.SeverityTicket
 		}
 	}
 	return all
@@ -225,7 +225,7 @@ func Incidents(f Facts) []Incident {
 	all := append(f.vendors(), f.system()...)
 	for i := range all {
 		all[i].Since = all[i].Since.UTC()
-		all[i].Severity = cmp.Or(all[i].Severity, analytics.SeverityPage)
+		all[i].Severity = cmp.Or(all[i].Severity, model.SeverityPage)
 		all[i].Text = all[i].What + " since " + timeOfDay(all[i].Since, f.Now)
 		if all[i].Effect != "" {
 			all[i].Text += ": " + all[i].Effect
@@ -242,8 +242,8 @@ func Incidents(f Facts) []Incident {
 }
 
 // rank orders severities. It is 0 for none.
-func rank(s analytics.Severity) int {
-	return slices.Index([]analytics.Severity{analytics.SeverityTicket, analytics.SeverityPage}, s) + 1
+func rank(s model.Severity) int {
+	return slices.Index([]model.Severity{model.SeverityTicket, model.SeverityPage}, s) + 1
 }
 
 // why explains why the log cannot store events.

@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 type metrics struct {
@@ -42,8 +42,8 @@ func (m *metrics) evaluated(err error) {
 }
 
 func (m *metrics) open(s *state) {
-	count, byVendor := map[analytics.Severity]int{analytics.SeverityPage: 0, analytics.SeverityTicket: 0}, map[[2]string]int{}
-	add := func(vendor string, severity analytics.Severity) {
+	count, byVendor := map[model.Severity]int{model.SeverityPage: 0, model.SeverityTicket: 0}, map[[2]string]int{}
+	add := func(vendor string, severity model.Severity) {
 		count[severity]++
 		byVendor[[2]string{vendor, string(severity)}]++
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Alert payloads. People read them directly, because adapters print one line per field.
@@ -15,33 +15,33 @@ type (
 	burnStarted struct {
 		Status string `json:"status,omitempty"` // the incident's text
 		Scope
-		Severity  analytics.Severity  `json:"severity"`
-		Objective analytics.Objective `json:"objective"`
-		Goal      string              `json:"goal"`
-		Lately    string              `json:"lately"`
-		Before    string              `json:"before"`
-		BurnRate  float64             `json:"burnRate"` // over the long window
-		Threshold float64             `json:"threshold"`
-		Since     time.Time           `json:"since"`
-		Kind      Kind                `json:"kind,omitempty"`  // set for an outage
-		Cause     string              `json:"cause,omitempty"` // set for an outage
-		Notes     string              `json:"notes"`
+		Severity  model.Severity  `json:"severity"`
+		Objective model.Objective `json:"objective"`
+		Goal      string          `json:"goal"`
+		Lately    string          `json:"lately"`
+		Before    string          `json:"before"`
+		BurnRate  float64         `json:"burnRate"` // over the long window
+		Threshold float64         `json:"threshold"`
+		Since     time.Time       `json:"since"`
+		Kind      Kind            `json:"kind,omitempty"`  // set for an outage
+		Cause     string          `json:"cause,omitempty"` // set for an outage
+		Notes     string          `json:"notes"`
 	}
 	burnEnded struct {
 		Status string `json:"status"`
 		Scope
-		Severity  analytics.Severity  `json:"severity"`
-		Objective analytics.Objective `json:"objective"`
-		Goal      string              `json:"goal"`
-		Since     time.Time           `json:"since"`
-		Until     time.Time           `json:"until"`
-		Notes     string              `json:"notes"`
+		Severity  model.Severity  `json:"severity"`
+		Objective model.Objective `json:"objective"`
+		Goal      string          `json:"goal"`
+		Since     time.Time       `json:"since"`
+		Until     time.Time       `json:"until"`
+		Notes     string          `json:"notes"`
 	}
 )
 
-func started(a *alert, b analytics.Burn, i *Incident, adminURL func() string) burnStarted {
+func started(a *alert, b model.Burn, i *Incident, adminURL func() string) burnStarted {
 	status, page := "", deliveriesPage(a.Vendor)
-	if b.Objective == analytics.ForSuccess {
+	if b.Objective == model.ForSuccess {
 		page = failedPage(a.Vendor)
 	}
 	if i != nil {
@@ -72,24 +72,24 @@ func ended(a *alert, left *Incident, now time.Time, adminURL func() string) burn
 	return e
 }
 
-func goal(o analytics.Objective) string {
-	if o == analytics.ForSuccess {
+func goal(o model.Objective) string {
+	if o == model.ForSuccess {
 		return fmt.Sprintf("%g %% are delivered", 100*o.Goal())
 	}
-	return fmt.Sprintf("%g %% are delivered within %s", 100*o.Goal(), analytics.LatencyLimit)
+	return fmt.Sprintf("%g %% are delivered within %s", 100*o.Goal(), model.LatencyLimit)
 }
 
 // lately describes a burn in the text of an incident.
-func lately(b analytics.Burn) string {
-	if b.Objective == analytics.ForLatency {
+func lately(b model.Burn) string {
+	if b.Objective == model.ForLatency {
 		return counted(b.Short.Bad, "update was", "updates were") + " late in " + short(time.Duration(b.Short.Window))
 	}
 	return share(b.Objective, b.Short)
 }
 
-func share(o analytics.Objective, w analytics.BurnWindow) string {
+func share(o model.Objective, w model.BurnWindow) string {
 	what := "deliveries failed"
-	if o == analytics.ForLatency {
+	if o == model.ForLatency {
 		what = "deliveries were late or failed"
 	}
 	return fmt.Sprintf("%d of %d %s in %s", w.Bad, w.Total, what, short(time.Duration(w.Window)))

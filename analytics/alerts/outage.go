@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // An outage is a scope's Down or Refused incident, together with the time that its backlog takes to drain. It alerts
@@ -60,24 +60,24 @@ const (
 )
 
 // severity returns the severity of the outage's alerts, or "" if it is quiet.
-func (o *outage) severity() analytics.Severity {
+func (o *outage) severity() model.Severity {
 	switch {
 	case o.Quiet:
 		return ""
 	case o.Ticket:
-		return analytics.SeverityTicket
+		return model.SeverityTicket
 	}
-	return analytics.SeverityPage
+	return model.SeverityPage
 }
 
 // covers reports whether the outage may take the place of an alert with the given severity.
-func (o *outage) covers(severity analytics.Severity) bool {
-	return severity != analytics.SeverityPage || o.severity() == severity
+func (o *outage) covers(severity model.Severity) bool {
+	return severity != model.SeverityPage || o.severity() == severity
 }
 
 // outageOf returns the outage that an incident opens.
 func outageOf(i *Incident, now time.Time) outage {
-	return outage{Name: i.name, Since: i.Since, Opened: now, Quiet: i.forOwners, Ticket: i.Severity == analytics.SeverityTicket}
+	return outage{Name: i.name, Since: i.Since, Opened: now, Quiet: i.forOwners, Ticket: i.Severity == model.SeverityTicket}
 }
 
 func (i *Incident) isOutage() bool { return i.Kind == Down || i.Kind == Refused }
@@ -135,7 +135,7 @@ func (s *state) combineFurther(found map[string]*Incident) map[string]*Incident 
 	for vendor, all := range rest {
 		slices.SortStableFunc(all, func(a, b *Incident) int { return b.Since.Compare(a.Since) })
 		sum := Incident{
-			Kind: all[0].Kind, Vendor: vendor, Integration: further, Severity: analytics.SeverityPage, Since: all[len(all)-1].Since,
+			Kind: all[0].Kind, Vendor: vendor, Integration: further, Severity: model.SeverityPage, Since: all[len(all)-1].Since,
 			Integrations: len(all), name: all[0].vendorName, vendorName: all[0].vendorName,
 		}
 		var names, ids []string
@@ -254,7 +254,7 @@ func (s Scope) shown() Scope {
 
 // alert returns the latency alert that the outage's notices are sent as.
 func (o *outage) alert(scope Scope) *alert {
-	return &alert{Scope: scope, Objective: analytics.ForLatency, Severity: o.severity(), Since: o.Opened}
+	return &alert{Scope: scope, Objective: model.ForLatency, Severity: o.severity(), Since: o.Opened}
 }
 
 // allClear describes how the outage ended. If deliveries are missing, the vendor may still be down.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // add adds an integration without an owner, which has had three pending events since now unless it is healthy.
@@ -23,11 +23,11 @@ func (f *fleet) add(id string, state event.State) {
 
 func TestOwnersOutagesPageOnlyIfManyFailTogether(t *testing.T) {
 	t.Parallel()
-	const page, ticket = analytics.SeverityPage, analytics.SeverityTicket
+	const page, ticket = model.SeverityPage, model.SeverityTicket
 	for name, c := range map[string]struct {
 		down, owners, fleet int
 		apart               time.Duration
-		want                analytics.Severity
+		want                model.Severity
 	}{
 		"the only owner":                {1, 1, 1, 0, ticket},
 		"both owners":                   {2, 2, 2, 0, ticket},
@@ -206,7 +206,7 @@ func TestAbandonedSupplierHidesNoDelayOfMany(t *testing.T) {
 func TestOneOwnersBacklogNeverPages(t *testing.T) {
 	t.Parallel()
 	f := &fleet{world: newWorld(t)}
-	slow := analytics.BurnPairs()[1]
+	slow := model.BurnPairs()[1]
 	slow.Long = time.Hour // the book holds no more
 	f.pairs = append(f.pairs, slow)
 	f.abandon(0)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // stateVersion must be increased for any change that an older release would misread.
@@ -33,16 +33,16 @@ type state struct {
 // alert is an active burn rate alert.
 type alert struct {
 	Scope
-	Objective analytics.Objective `json:"objective"`
-	Severity  analytics.Severity  `json:"severity"` // the highest severity so far
-	Since     time.Time           `json:"since"`
-	CalmSince time.Time           `json:"calmSince,omitzero"` // when the burning stopped; zero while it continues
-	Lately    string              `json:"lately,omitempty"`   // the recent failure counts, as text
-	At        time.Time           `json:"at,omitzero"`        // when Lately was measured
-	Late      bool                `json:"late,omitempty"`     // deliveries were late rather than failing
-	Name      string              `json:"name,omitempty"`     // the scope's display name
-	Began     time.Time           `json:"began,omitzero"`     // when the incident began, which may be before Since
-	Backlog   bool                `json:"backlog,omitempty"`  // late deliveries were pending during the alert
+	Objective model.Objective `json:"objective"`
+	Severity  model.Severity  `json:"severity"` // the highest severity so far
+	Since     time.Time       `json:"since"`
+	CalmSince time.Time       `json:"calmSince,omitzero"` // when the burning stopped; zero while it continues
+	Lately    string          `json:"lately,omitempty"`   // the recent failure counts, as text
+	At        time.Time       `json:"at,omitzero"`        // when Lately was measured
+	Late      bool            `json:"late,omitempty"`     // deliveries were late rather than failing
+	Name      string          `json:"name,omitempty"`     // the scope's display name
+	Began     time.Time       `json:"began,omitzero"`     // when the incident began, which may be before Since
+	Backlog   bool            `json:"backlog,omitempty"`  // late deliveries were pending during the alert
 }
 
 // Notice is an event to be published.
@@ -89,13 +89,13 @@ func decodeStored(what string, data []byte, into any, version *int) error {
 	return nil
 }
 
-func objectives() []analytics.Objective {
-	return []analytics.Objective{analytics.ForSuccess, analytics.ForLatency}
+func objectives() []model.Objective {
+	return []model.Objective{model.ForSuccess, model.ForLatency}
 }
 
 // keyOf returns the key of the alert for a scope and objective. Late deliveries that fail later are one
 // incident, so the second objective to burn joins the alert of the first.
-func (s *state) keyOf(scope Scope, o analytics.Objective) string {
+func (s *state) keyOf(scope Scope, o model.Objective) string {
 	own := scope.key() + "/" + string(o)
 	for _, other := range objectives() {
 		if key := scope.key() + "/" + string(other); s.Alerts[own] == nil && s.Alerts[key] != nil {
@@ -151,7 +151,7 @@ func (s *state) incidents(ctx context.Context, cfg *Config) (found map[string]*I
 }
 
 // next returns the state after an evaluation. It does not modify s.
-func (s *state) next(ctx context.Context, rows []analytics.BurnRow, since, now time.Time, cfg *Config) (state, error) {
+func (s *state) next(ctx context.Context, rows []model.BurnRow, since, now time.Time, cfg *Config) (state, error) {
 	n := state{V: s.V, Alerts: map[string]*alert{}, Untold: slices.Clone(s.Untold), Outages: map[string]outage{}, Drained: map[string]time.Time{}}
 	maps.Copy(n.Alerts, s.Alerts)
 	maps.Copy(n.Outages, s.Outages)
@@ -164,15 +164,15 @@ func (s *state) next(ctx context.Context, rows []analytics.BurnRow, since, now t
 			return n, err
 		}
 	}
-	burns := map[string][]analytics.Burn{} // a vendor may appear in several rows
+	burns := map[string][]model.Burn{} // a vendor may appear in several rows
 	for _, row := range rows {
 		burns[row.Key] = append(burns[row.Key], row.Burn...)
 	}
 	burning := map[string]bool{}
-	begun := map[string]analytics.Burn{} // alerts that are new or have escalated
+	begun := map[string]model.Burn{} // alerts that are new or have escalated
 	for scope, blamed := range n.blame(ctx, burns, cfg) {
 		i := found[scope.key()]
-		current := slices.DeleteFunc(blamed.burns, func(b analytics.Burn) bool {
+		current := slices.DeleteFunc(blamed.burns, func(b model.Burn) bool {
 			return n.explains(scope, b, i, now) || i == nil && n.causedByDelay(scope.Vendor, b, delays, now)
 		})
 		for _, o := range objectives() {
@@ -210,8 +210,8 @@ func (s *state) next(ctx context.Context, rows []analytics.BurnRow, since, now t
 
 // explains reports whether a latency burn needs no alert, because it comes from an outage or from a backlog that has
 // drained. Long windows keep burning for hours after everything has arrived. i is the scope's incident, if any.
-func (s *state) explains(scope Scope, b analytics.Burn, i *Incident, now time.Time) bool {
-	if b.Objective != analytics.ForLatency {
+func (s *state) explains(scope Scope, b model.Burn, i *Incident, now time.Time) bool {
+	if b.Objective != model.ForLatency {
 		return false
 	}
 	window := time.Duration(b.Short.Window)
@@ -244,8 +244,8 @@ func lastBehind(before map[string]time.Time, delays []Delay, now time.Time) map[
 
 // causedByDelay reports whether a burn is that of deliveries which were late while wedsync was behind. A delay that never
 // becomes an incident only postpones the alert.
-func (s *state) causedByDelay(vendor string, b analytics.Burn, delays []Delay, now time.Time) bool {
-	if b.Objective != analytics.ForLatency {
+func (s *state) causedByDelay(vendor string, b model.Burn, delays []Delay, now time.Time) bool {
+	if b.Objective != model.ForLatency {
 		return false
 	}
 	since := now.Add(-time.Duration(b.Short.Window) - time.Minute) // windows consist of whole minutes
@@ -261,7 +261,7 @@ const silence = time.Hour
 
 // decisive returns how much complete data is needed to conclude that no budget is burning. An alert needs
 // both windows of a pair, so the short window is enough. Only pairs within the nodes' one-hour memory count.
-func decisive(burns []analytics.Burn) (span time.Duration) {
+func decisive(burns []model.Burn) (span time.Duration) {
 	for _, b := range burns {
 		if time.Duration(b.Long.Window) <= time.Hour {
 			span = max(span, time.Duration(b.Short.Window))
@@ -271,18 +271,18 @@ func decisive(burns []analytics.Burn) (span time.Duration) {
 }
 
 // hasData reports whether any delivery finished in any window.
-func hasData(burns []analytics.Burn) bool {
-	return slices.ContainsFunc(burns, func(b analytics.Burn) bool { return b.Long.Total > 0 })
+func hasData(burns []model.Burn) bool {
+	return slices.ContainsFunc(burns, func(b model.Burn) bool { return b.Long.Total > 0 })
 }
 
 // worst returns the burn that should trigger an alert for the objective. A page outranks a ticket. Among
 // equals, the first is chosen.
-func worst(burns []analytics.Burn, o analytics.Objective, minFailures uint64) (worst analytics.Burn, ok bool) {
+func worst(burns []model.Burn, o model.Objective, minFailures uint64) (worst model.Burn, ok bool) {
 	for _, b := range burns {
 		if b.Objective != o || !b.Burning || b.Long.Bad < minFailures {
 			continue
 		}
-		if !ok || b.Severity == analytics.SeverityPage && worst.Severity != analytics.SeverityPage {
+		if !ok || b.Severity == model.SeverityPage && worst.Severity != model.SeverityPage {
 			worst, ok = b, true
 		}
 	}
@@ -291,19 +291,19 @@ func worst(burns []analytics.Burn, o analytics.Objective, minFailures uint64) (w
 
 // markBurning records a burning budget, and reports whether to send an alert. The counts come from the first
 // objective that is burning. For mostly, see blamed.
-func (s *state) markBurning(key string, scope Scope, b analytics.Burn, mostly string, now time.Time, first bool) (notify bool) {
+func (s *state) markBurning(key string, scope Scope, b model.Burn, mostly string, now time.Time, first bool) (notify bool) {
 	a := alert{Scope: scope, Objective: b.Objective, Since: now}
 	if before := s.Alerts[key]; before != nil {
 		a = *before
 	}
 	a.CalmSince = time.Time{}
 	if first {
-		a.Lately, a.At, a.Late = lately(b), now, b.Objective == analytics.ForLatency
+		a.Lately, a.At, a.Late = lately(b), now, b.Objective == model.ForLatency
 		if mostly != "" {
 			a.Lately += ", most of them to " + mostly
 		}
 	}
-	if notify = a.Severity == "" || a.Severity != b.Severity && b.Severity == analytics.SeverityPage; notify {
+	if notify = a.Severity == "" || a.Severity != b.Severity && b.Severity == model.SeverityPage; notify {
 		a.Severity = b.Severity
 	}
 	s.Alerts[key] = &a
@@ -313,7 +313,7 @@ func (s *state) markBurning(key string, scope Scope, b analytics.Burn, mostly st
 // calm records that a budget is not burning, and resolves the alert once that has lasted for ResolveAfter. It does
 // nothing until the data, which is complete from since, is conclusive. The recovery notice mentions left, the
 // scope's remaining incident.
-func (s *state) calm(key string, burns []analytics.Burn, since, now time.Time, left *Incident, cfg *Config) {
+func (s *state) calm(key string, burns []model.Burn, since, now time.Time, left *Incident, cfg *Config) {
 	a, after, known := *s.Alerts[key], cfg.ResolveAfter, time.Time{}
 	if !hasData(burns) {
 		after = max(after, silence)

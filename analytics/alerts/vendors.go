@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 const (
@@ -98,7 +98,7 @@ func (f *Facts) incident(scope Scope, all []Subject) (Incident, bool) {
 	if len(s.lapsed) >= manyOwners && 2*len(s.lapsed) > fleet { // the cause is likely the installation's OAuth client
 		s.refused = append(s.refused, s.lapsed...)
 	}
-	i := Incident{ID: "vendor:" + scope.key(), Vendor: scope.Vendor, Integration: scope.Integration, Severity: analytics.SeverityTicket, vendorName: vendor, name: vendor}
+	i := Incident{ID: "vendor:" + scope.key(), Vendor: scope.Vendor, Integration: scope.Integration, Severity: model.SeverityTicket, vendorName: vendor, name: vendor}
 	own := scope.Integration != ""
 	if own {
 		i.name = all[0].Name
@@ -109,15 +109,15 @@ func (f *Facts) incident(scope Scope, all []Subject) (Incident, bool) {
 	})
 	switch { // A page hides the symptoms that are only tickets.
 	case own && len(stuck) > 0 || failTogether(stuck, fleet):
-		i.Severity = analytics.SeverityPage
+		i.Severity = model.SeverityPage
 	case s.refusals >= manyRefusals && (own || ownersOf(s.retrying) > 1): // they share an account
-		i.Severity, s.down, s.refused = analytics.SeverityPage, nil, nil
-	case burns >= 0 && f.Burning[burns].Severity == analytics.SeverityPage:
+		i.Severity, s.down, s.refused = model.SeverityPage, nil, nil
+	case burns >= 0 && f.Burning[burns].Severity == model.SeverityPage:
 		s.down, s.refused, s.refusals = nil, nil, 0
 	}
 	switch {
 	case len(s.down) > 0:
-		isVendor := !own && !s.works && len(s.late) == 0 && (i.Severity == analytics.SeverityPage || s.down[0].Health.StoppedBy != "")
+		isVendor := !own && !s.works && len(s.late) == 0 && (i.Severity == model.SeverityPage || s.down[0].Health.StoppedBy != "")
 		i.Kind, i.What, i.Cause = Down, namesOf(stuck, vendor+" integrations")+" have been down", cause(stuck)
 		if isVendor {
 			i.What = vendor + " has been down"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // watchState is the stored state of all incidents of the nodes and the log.
@@ -21,13 +21,13 @@ type watchState struct {
 
 // openIncident is an unresolved incident.
 type openIncident struct {
-	Kind      Kind               `json:"kind"`
-	Was       string             `json:"was"` // past-tense description for the recovery notice
-	Since     time.Time          `json:"since"`
-	Severity  analytics.Severity `json:"severity,omitempty"` // empty for a page
-	Seen      time.Time          `json:"seen"`               // when it was first detected; the delay before an alert counts from here
-	Told      bool               `json:"told,omitempty"`     // an alert was sent
-	CalmSince time.Time          `json:"calmSince,omitzero"` // when it was last found to be gone; zero while it is active
+	Kind      Kind           `json:"kind"`
+	Was       string         `json:"was"` // past-tense description for the recovery notice
+	Since     time.Time      `json:"since"`
+	Severity  model.Severity `json:"severity,omitempty"` // empty for a page
+	Seen      time.Time      `json:"seen"`               // when it was first detected; the delay before an alert counts from here
+	Told      bool           `json:"told,omitempty"`     // an alert was sent
+	CalmSince time.Time      `json:"calmSince,omitzero"` // when it was last found to be gone; zero while it is active
 }
 
 func decodeWatchState(data []byte) (watchState, error) {
@@ -100,13 +100,13 @@ func (s *watchState) calm(id string, now time.Time, after time.Duration) {
 // incidentPayload is the payload of an alert or of its resolution. People read it directly: status describes the
 // incident, and notes suggests what to do.
 type incidentPayload struct {
-	Status   string             `json:"status"`
-	Incident string             `json:"incident"`
-	Kind     Kind               `json:"kind"`
-	Severity analytics.Severity `json:"severity"`
-	Since    time.Time          `json:"since"`
-	Until    time.Time          `json:"until,omitzero"` // set in a resolution
-	Notes    string             `json:"notes"`
+	Status   string         `json:"status"`
+	Incident string         `json:"incident"`
+	Kind     Kind           `json:"kind"`
+	Severity model.Severity `json:"severity"`
+	Since    time.Time      `json:"since"`
+	Until    time.Time      `json:"until,omitzero"` // set in a resolution
+	Notes    string         `json:"notes"`
 }
 
 func startedNotice(i *Incident, since, now time.Time, notes string) Notice {
@@ -116,7 +116,7 @@ func startedNotice(i *Incident, since, now time.Time, notes string) Notice {
 func endedNotice(id string, o openIncident, now time.Time) Notice {
 	return incidentNotice(now, event.IncidentEnded, incidentPayload{
 		Status:   fmt.Sprintf("Resolved: %s from %s to %s", o.Was, timeOfDay(o.Since, now), timeOfDay(o.CalmSince, now)),
-		Incident: id, Kind: o.Kind, Severity: cmp.Or(o.Severity, analytics.SeverityPage), Since: o.Since, Until: o.CalmSince,
+		Incident: id, Kind: o.Kind, Severity: cmp.Or(o.Severity, model.SeverityPage), Since: o.Since, Until: o.CalmSince,
 		Notes: `Run "wedsync incidents" to check for other active incidents.`,
 	})
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -48,6 +49,7 @@ func post(t *testing.T, address, query string, header http.Header) (status int, 
 
 func TestHTTPInterface(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	testkit.Integration(t)
 	testkit.Need(t, testkit.NodeJS)
 	s := start(t, embedded.Config{Dir: t.TempDir()})
@@ -120,8 +122,8 @@ func TestHTTPInterface(t *testing.T) {
 	if status, err := store.SchemaStatus(t.Context()); err != nil || status.Version != status.Latest {
 		t.Errorf("after a migration over HTTPS: %+v, %v", status, err)
 	}
-	if err := store.CopyWeddings(t.Context(), func(_ context.Context, found func(*analytics.Wedding) error) error {
-		return found(&analytics.Wedding{Key: "w1", IDs: []string{"w1"}, Participants: []analytics.Participant{{ID: "42"}}})
+	if err := store.CopyWeddings(t.Context(), func(_ context.Context, found func(*model.Wedding) error) error {
+		return found(&model.Wedding{Key: "w1", IDs: []string{"w1"}, Participants: []model.Participant{{ID: "42"}}})
 	}); err != nil {
 		t.Errorf("copying a wedding over HTTPS: %v", err)
 	}

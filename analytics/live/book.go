@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Span is how far back a Book goes, to the minute.
@@ -79,7 +79,7 @@ func (b *Book) Ended(r *event.DeliveryRecord) {
 		case r.Result.Outcome == event.Dead:
 			e.dead++
 		default:
-			e.delivery(binOf(took), took <= analytics.LatencyLimit)
+			e.delivery(binOf(took), took <= model.LatencyLimit)
 		}
 	}
 }
@@ -116,9 +116,9 @@ func (b *Book) read(q Query) (all []cursor, since time.Time) {
 	for _, p := range b.pages {
 		switch {
 		case p.minute < first:
-		case q.By == analytics.ByIntegration:
+		case q.By == model.ByIntegration:
 			all = append(all, cursor{minute: p.minute, sheet: p.integrations.closed(q.Key)})
-		case q.By == analytics.ByVendor:
+		case q.By == model.ByVendor:
 			all = append(all, cursor{minute: p.minute, sheet: p.vendors.closed(q.Key)})
 		default:
 			all = append(all, cursor{minute: p.minute, sheet: p.vendors.closed("")})

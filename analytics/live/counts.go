@@ -3,12 +3,12 @@ package live
 import (
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Counts tallies delivery outcomes and attempts.
 type Counts struct {
-	analytics.Tally
+	model.Tally
 	Attempts uint64 `json:"attempts"` // calls to the vendor
 	Failed   uint64 `json:"failed"`   // calls that did not deliver
 	// LateFailures counts the messages that a vendor accepted and then reported as failed, at the time of the report.
@@ -17,7 +17,7 @@ type Counts struct {
 
 // Outcomes returns the tally in which each late failure replaces a success. Another node may have counted that success,
 // so the caller first adds up the counts of all nodes.
-func (c *Counts) Outcomes() analytics.Tally {
+func (c *Counts) Outcomes() model.Tally {
 	t := c.Tally
 	t.Delivered -= min(t.Delivered, c.LateFailures)
 	t.InTime -= min(t.InTime, c.LateFailures)
@@ -27,13 +27,13 @@ func (c *Counts) Outcomes() analytics.Tally {
 }
 
 // Success returns the share of deliveries that succeeded, compared with its objective.
-func (c *Counts) Success() analytics.SLI {
-	return analytics.NewSLI(analytics.ForSuccess, c.Outcomes())
+func (c *Counts) Success() model.SLI {
+	return model.NewSLI(model.ForSuccess, c.Outcomes())
 }
 
 // Latency returns the share of deliveries that succeeded on time, compared with its objective.
-func (c *Counts) Latency() analytics.SLI {
-	return analytics.NewSLI(analytics.ForLatency, c.Outcomes())
+func (c *Counts) Latency() model.SLI {
+	return model.NewSLI(model.ForLatency, c.Outcomes())
 }
 
 func (c *Counts) add(o *Counts) {

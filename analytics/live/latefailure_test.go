@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 func TestLateFailureReplacesAnotherNodesSuccess(t *testing.T) {
@@ -28,7 +28,7 @@ func TestLateFailureReplacesAnotherNodesSuccess(t *testing.T) {
 		r.Vendor, r.Result = "sms", dead
 		receiver.Ended(&r)
 	}
-	q := live.Query{By: analytics.ByVendor, Last: 60, Series: true}
+	q := live.Query{By: model.ByVendor, Last: 60, Series: true}
 	sum := sender.Report(q)
 	if err := sum.Add(receiver.Report(q)); err != nil {
 		t.Fatal(err)

@@ -15,8 +15,8 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // clock is a clock that moves only when the test advances it.
@@ -40,8 +40,8 @@ func ended(c *clock, vendor, integration string, took time.Duration) *event.Deli
 	return r
 }
 
-// model is a reference implementation that stores every delivery and attempt.
-type model struct {
+// reference is a naive implementation that stores every delivery and attempt.
+type reference struct {
 	bound  int64 // the first minute that has data
 	events []happened
 }
@@ -54,11 +54,11 @@ type happened struct {
 	took                time.Duration
 }
 
-func (m *model) rows(q live.Query, now int64) []live.Row {
+func (m *reference) rows(q live.Query, now int64) []live.Row {
 	byKey := map[string]map[int64]*live.Minute{}
 	histograms := map[*live.Minute]*hdrhistogram.Histogram{}
 	for _, e := range m.events {
-		key := map[analytics.Dimension]string{analytics.ByVendor: e.vendor, analytics.ByIntegration: e.integration}[q.By]
+		key := map[model.Dimension]string{model.ByVendor: e.vendor, model.ByIntegration: e.integration}[q.By]
 		if e.minute <= now-int64(q.Last) || e.minute < m.bound || q.Key != "" && q.Key != key || key <= q.After && q.After != "" {
 			continue
 		}
@@ -131,14 +131,14 @@ func readable(rows []live.Row) []live.Row {
 	return out
 }
 
-// For a day of random deliveries on two nodes, each node's reports and the merged reports must match a model
+// For a day of random deliveries on two nodes, each node's reports and the merged reports must match a reference
 // that stores every delivery and uses HdrHistogram directly.
 func TestReportsMatchReferenceModel(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- test data
 	c := newClock()
 	books := []*live.Book{live.NewBook(live.Config{Now: c.now}), live.NewBook(live.Config{Now: c.now})}
-	parts, all := []model{{}, {}}, model{}
+	parts, all := []reference{{}, {}}, reference{}
 	for round := range 1500 {
 		n := random.IntN(2)
 		vendor := fmt.Sprint("v", random.IntN(4))
@@ -174,14 +174,14 @@ func TestReportsMatchReferenceModel(t *testing.T) {
 			continue
 		}
 		q := live.Query{
-			By:   []analytics.Dimension{analytics.ByOverall, analytics.ByVendor, analytics.ByIntegration}[random.IntN(3)],
+			By:   []model.Dimension{model.ByOverall, model.ByVendor, model.ByIntegration}[random.IntN(3)],
 			Last: 1 + random.IntN(60), Series: random.IntN(2) == 0,
 		}
 		switch random.IntN(4) {
 		case 0:
-			q.Key = map[analytics.Dimension]string{analytics.ByVendor: "v2", analytics.ByIntegration: "v1-3"}[q.By]
+			q.Key = map[model.Dimension]string{model.ByVendor: "v2", model.ByIntegration: "v1-3"}[q.By]
 		case 1:
-			q.After = map[analytics.Dimension]string{analytics.ByVendor: "v1", analytics.ByIntegration: "v1-3"}[q.By]
+			q.After = map[model.Dimension]string{model.ByVendor: "v1", model.ByIntegration: "v1-3"}[q.By]
 		}
 		if err := q.Validate(); err != nil {
 			t.Fatal(err)
@@ -218,9 +218,9 @@ func TestReportPagination(t *testing.T) {
 		b.Ended(ended(c, "slack", fmt.Sprint("i", i), time.Second))
 		c.move(20 * time.Second)
 	}
-	whole := b.Report(live.Query{By: analytics.ByIntegration, Last: 60, Series: true})
+	whole := b.Report(live.Query{By: model.ByIntegration, Last: 60, Series: true})
 	var parts []live.Row
-	for q := (live.Query{By: analytics.ByIntegration, Last: 60, Series: true, MaxRows: 3}); ; {
+	for q := (live.Query{By: model.ByIntegration, Last: 60, Series: true, MaxRows: 3}); ; {
 		r := b.Report(q)
 		if parts = append(parts, r.Rows...); !r.More {
 			break
@@ -241,7 +241,7 @@ func TestReportsAreSnapshots(t *testing.T) {
 	t.Parallel()
 	c := newClock()
 	b := live.NewBook(live.Config{Now: c.now})
-	q := live.Query{By: analytics.ByVendor, Last: 60, Series: true}
+	q := live.Query{By: model.ByVendor, Last: 60, Series: true}
 	b.Ended(ended(c, "slack", "a", time.Second))
 	before := b.Report(q)
 	text := show(before.Rows)
@@ -290,7 +290,7 @@ func TestBytesAreBounded(t *testing.T) {
 	if each > 6200 { // 62 MB for 10,000
 		t.Errorf("an integration takes %d bytes", each)
 	}
-	q := live.Query{By: analytics.ByOverall, Last: 60, Series: true}
+	q := live.Query{By: model.ByOverall, Last: 60, Series: true}
 	if r := b.Report(q); !r.Since.Equal(begun.Add(11*time.Minute)) || len(r.Rows[0].Minutes) != 59 { // the current minute is still empty
 		t.Errorf("with room it tells of %d minutes since %v", len(r.Rows[0].Minutes), r.Since)
 	}
@@ -311,10 +311,10 @@ func TestBytesAreBounded(t *testing.T) {
 func TestQueries(t *testing.T) {
 	t.Parallel()
 	for want, q := range map[string]live.Query{
-		`"wedding"`:       {By: analytics.ByWedding, Last: 1},
-		"last 0 minutes":  {By: analytics.ByVendor},
-		"last 61 minutes": {By: analytics.ByVendor, Last: 61},
-		"MaxRows":         {By: analytics.ByVendor, Last: 5, MaxRows: -1},
+		`"wedding"`:       {By: model.ByWedding, Last: 1},
+		"last 0 minutes":  {By: model.ByVendor},
+		"last 61 minutes": {By: model.ByVendor, Last: 61},
+		"MaxRows":         {By: model.ByVendor, Last: 5, MaxRows: -1},
 	} {
 		if err := q.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v", q, err)
@@ -384,7 +384,7 @@ func BenchmarkBook(b *testing.B) {
 // a query.
 func BenchmarkReport(b *testing.B) {
 	for name, q := range map[string]live.Query{
-		"overall": {By: analytics.ByOverall, Last: live.PaceMinutes}, "one integration": {By: analytics.ByIntegration, Key: "integration-7", Last: 60, Series: true},
+		"overall": {By: model.ByOverall, Last: live.PaceMinutes}, "one integration": {By: model.ByIntegration, Key: "integration-7", Last: 60, Series: true},
 	} {
 		b.Run(name, func(b *testing.B) {
 			c := newClock()
@@ -417,15 +417,15 @@ func TestBurnOfTheLastHour(t *testing.T) {
 			c.move(time.Minute)
 		}
 	}
-	r := b.Report(live.Query{By: analytics.ByVendor, Last: 60, Series: true})
-	rows := r.Burn(c.at, append(analytics.BurnPairs(), live.SuddenPair())...)
+	r := b.Report(live.Query{By: model.ByVendor, Last: 60, Series: true})
+	rows := r.Burn(c.at, append(model.BurnPairs(), live.SuddenPair())...)
 	type window struct {
 		total, bad uint64
 		burning    bool
 	}
 	got := map[time.Duration]window{}
 	for _, burn := range rows[0].Burn {
-		if burn.Objective == analytics.ForSuccess {
+		if burn.Objective == model.ForSuccess {
 			got[time.Duration(burn.Short.Window)] = window{burn.Short.Total, burn.Short.Bad, burn.Burning}
 			got[time.Duration(burn.Long.Window)] = window{burn.Long.Total, burn.Long.Bad, burn.Burning}
 		}

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // page contains the counts for one minute.
@@ -117,7 +117,7 @@ func (s *sheet) figures(at int) Figures {
 	if at > 0 {
 		begin = s.rows[at-1].end
 	}
-	ended := analytics.Tally{
+	ended := model.Tally{
 		Total: uint64(r.delivered) + uint64(r.dead), Delivered: uint64(r.delivered), Dead: uint64(r.dead),
 		InTime: uint64(r.inTime), Excluded: uint64(r.excluded),
 	}

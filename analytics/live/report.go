@@ -7,24 +7,24 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Query selects the counts to report.
 type Query struct {
-	By      analytics.Dimension `json:"by"`            // overall, vendor or integration
-	Key     string              `json:"key,omitempty"` // only this vendor or integration
-	Last    int                 `json:"last"`          // number of minutes, including the current one; 1 to 60
-	Series  bool                `json:"series"`        // report each minute separately instead of their sum
-	After   string              `json:"after,omitempty"`
-	MaxRows int                 `json:"maxRows,omitempty"` // 0 means no limit
+	By      model.Dimension `json:"by"`            // overall, vendor or integration
+	Key     string          `json:"key,omitempty"` // only this vendor or integration
+	Last    int             `json:"last"`          // number of minutes, including the current one; 1 to 60
+	Series  bool            `json:"series"`        // report each minute separately instead of their sum
+	After   string          `json:"after,omitempty"`
+	MaxRows int             `json:"maxRows,omitempty"` // 0 means no limit
 }
 
 // Validate returns an error that names the first invalid field.
 func (q Query) Validate() error {
 	switch {
-	case q.By != analytics.ByOverall && q.By != analytics.ByVendor && q.By != analytics.ByIntegration:
-		return fmt.Errorf("cannot group live counts by %.40q; use %s, %s or %s", q.By, analytics.ByOverall, analytics.ByVendor, analytics.ByIntegration)
+	case q.By != model.ByOverall && q.By != model.ByVendor && q.By != model.ByIntegration:
+		return fmt.Errorf("cannot group live counts by %.40q; use %s, %s or %s", q.By, model.ByOverall, model.ByVendor, model.ByIntegration)
 	case q.Last < 1 || q.Last > int(minutes):
 		return fmt.Errorf("cannot report live counts for the last %d minutes; use 1 to %d", q.Last, minutes)
 	case q.MaxRows < 0:
@@ -71,7 +71,7 @@ func (r *Row) Sum() Figures {
 func (b *Book) Report(q Query) Report {
 	all, since := b.read(q)
 	r := Report{Rows: []Row{}, Since: since}
-	if q.By == analytics.ByOverall {
+	if q.By == model.ByOverall {
 		if len(all) > 0 && q.Key == "" && q.After == "" {
 			r.Rows = []Row{newRow("", overall(all), q.Series)}
 		}

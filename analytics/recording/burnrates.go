@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Nodes provides the in-memory counts of all nodes.
@@ -15,7 +16,7 @@ type Nodes interface {
 	// Live returns the nodes' counts for the last hour, and the names of the nodes that did not respond.
 	Live(ctx context.Context, q live.Query) (sum live.Report, silent []string)
 	// Late counts the pending deliveries that are already late, by the keys of a dimension.
-	Late(ctx context.Context, by analytics.Dimension) map[string]uint64
+	Late(ctx context.Context, by model.Dimension) map[string]uint64
 }
 
 // Burning provides burn rates for alerts. It uses ClickHouse, and falls back to the nodes' counts for the last hour
@@ -35,12 +36,12 @@ func NewBurning(records *Recording, nodes Nodes) *Burning {
 }
 
 // Burn implements alerts.Source.
-func (b *Burning) Burn(ctx context.Context) (rows []analytics.BurnRow, since time.Time, err error) {
+func (b *Burning) Burn(ctx context.Context) (rows []model.BurnRow, since time.Time, err error) {
 	now := b.records.cfg.Clock.Now().UTC()
-	numbers, _ := b.nodes.Live(ctx, live.Query{By: analytics.ByVendor, Last: 60, Series: true})
-	numbers.Late = b.nodes.Late(ctx, analytics.ByVendor)
+	numbers, _ := b.nodes.Live(ctx, live.Query{By: model.ByVendor, Last: 60, Series: true})
+	numbers.Late = b.nodes.Late(ctx, model.ByVendor)
 	if books := b.records.Books(); books != nil && b.records.Trouble() == "" {
-		rows, err := b.recorded(ctx, books, analytics.SLOQuery{By: analytics.ByVendor, Now: now, Late: numbers.Late})
+		rows, err := b.recorded(ctx, books, analytics.SLOQuery{By: model.ByVendor, Now: now, Late: numbers.Late})
 		if err == nil {
 			if b.failing {
 				b.failing = false
@@ -53,11 +54,11 @@ func (b *Burning) Burn(ctx context.Context) (rows []analytics.BurnRow, since tim
 			b.records.cfg.Logger.Warn().Err(err).Msg("cannot read burn rates from ClickHouse; using the last hour's in-memory counts until it recovers")
 		}
 	}
-	return numbers.Burn(now, append(analytics.BurnPairs(), live.SuddenPair())...), numbers.Young(now), nil
+	return numbers.Burn(now, append(model.BurnPairs(), live.SuddenPair())...), numbers.Young(now), nil
 }
 
 // recorded queries ClickHouse, and fails if its data is stale. The recorder may be stalled on another node.
-func (b *Burning) recorded(ctx context.Context, books *Books, q analytics.SLOQuery) ([]analytics.BurnRow, error) {
+func (b *Burning) recorded(ctx context.Context, books *Books, q analytics.SLOQuery) ([]model.BurnRow, error) {
 	_, last, err := books.of.cfg.Source.RecordBounds(ctx)
 	if err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event/tracing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -38,7 +39,7 @@ type Config struct {
 	Source  analytics.Source
 	Busy    func() bool // see analytics.RecorderConfig
 	// Weddings fills the views of weddings whenever the result of WeddingsRevision changes.
-	Weddings         analytics.WeddingScan
+	Weddings         model.WeddingScan
 	WeddingsRevision func(context.Context) (uint64, error)
 	// Names returns the names and owners of the integrations by ID, which are copied with the weddings.
 	Names func() map[string]analytics.Integration

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/backoff"
 )
 
@@ -52,7 +53,7 @@ func (b *Books) RefreshWeddings(ctx context.Context) error {
 }
 
 // RecopyWeddings replaces the outdated weddings and the integrations' names in ClickHouse. An erasure calls it last.
-func (b *Books) RecopyWeddings(ctx context.Context, changes analytics.WeddingChanges) error {
+func (b *Books) RecopyWeddings(ctx context.Context, changes model.WeddingChanges) error {
 	return b.refresh(ctx, func(ctx context.Context) error { return b.Store.RecopyWeddings(ctx, changes) })
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // copies returns one event for each channel, all with the same id.
@@ -89,6 +90,7 @@ func checkRepeats(t *testing.T, j *journal.Journal) {
 
 func TestAppendAllHasOneOrder(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	checkCommonOrder(t, 200, open(t))
 }
 
@@ -156,6 +158,7 @@ func TestClusterAppendAll(t *testing.T) {
 
 func TestAppendAllMakesRoom(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		must(t, j.PutOffset(t.Context(), 0, 1000)) // every event counts as routed immediately

@@ -220,6 +220,8 @@ func TestRestoreReproducesTheLog(t *testing.T) {
 // refer to events that the backup lacks.
 func TestRestoreOfOnlineBackupStartsNewEpoch(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for name, empty := range map[string]bool{"empty": true, "used": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -305,6 +307,8 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 // An interrupted restore leaves a store that cannot be opened but can be restored into again.
 func TestInterruptedRestore(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	old := open(t)
 	u := populate(t, old)
 	saved := backUp(t, old, false)
@@ -344,6 +348,7 @@ func (f failingWriter) Write([]byte) (int, error) { return 0, f.err }
 // A backup that fails to write leaves no manifest, and the next backup still works.
 func TestBackupThatCannotBeWritten(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	u := populate(t, j)
 	broken := errors.New("no space left on device")

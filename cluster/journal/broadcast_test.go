@@ -12,6 +12,7 @@ import (
 // Listeners get every event once and in order when the broadcaster freezes, resumes and leaves. No shard has an owner.
 func TestBroadcasterIsReplaced(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNATS(t)
 	first, relay := relayed(t, n, "first")
 	expectLive(t, first, "other")(mustAppend(t, first, newEvent("other")).Seq, 0) // it is broadcasting
@@ -39,6 +40,7 @@ func TestBroadcasterIsReplaced(t *testing.T) {
 // A burst that is larger than the consumer's window and than one beat reaches another node's memory whole.
 func TestRecentKnowsOtherNodesEvents(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNATS(t)
 	writer, _ := relayed(t, n, "writer")
 	mustAppend(t, writer, newEvent("a:b"))

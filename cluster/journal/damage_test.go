@@ -166,6 +166,8 @@ func TestDamagedSingleNodeStartsOnlyAfterASalvage(t *testing.T) {
 
 func TestInterruptedSalvageMustBeRepeated(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	interrupted := errors.New("interrupted")
 	for name, interrupt := range map[string]func(*testing.T, journal.Config) error{
 		"between two files": func(t *testing.T, cfg journal.Config) error {
@@ -218,6 +220,8 @@ func TestInterruptedSalvageMustBeRepeated(t *testing.T) {
 
 func TestSalvageReusesNoSequenceOfAMissingBlock(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
 	j := openWith(t, cfg)
 	last := mustAppend(t, j, newEvent("a:b")).Seq
@@ -232,6 +236,7 @@ func TestSalvageReusesNoSequenceOfAMissingBlock(t *testing.T) {
 
 func TestWeddingThatIsDamagedWhileRunningIsAnError(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for name, fault := range blockFaults {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -284,6 +289,7 @@ func TestBackupFindsDamage(t *testing.T) {
 // Replacing, erasing and deleting make the server compact, rewrite and remove the blocks that are being verified.
 func TestBusyLogIsNotMistakenForDamaged(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	cfg := stoppedWithSamples(t)
 	j := openWith(t, cfg)
 	busy, stop := context.WithCancel(t.Context())

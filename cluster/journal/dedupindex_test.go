@@ -63,6 +63,8 @@ func TestDeduplicationOutlastsJetStreamWindow(t *testing.T) {
 // only the file knows its id. If the file is unusable, the index is rebuilt from the log.
 func TestIDsAreReadFromAFile(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	for name, c := range map[string]struct {
 		change func(*testing.T, string)
 		erased bool // the deleted event is still detected as a duplicate

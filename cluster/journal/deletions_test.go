@@ -52,6 +52,7 @@ func expireDeletions(t *testing.T, j *journal.Journal) int {
 
 func TestDeleteMarkersExpire(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	deleteThreeKeys(t, j)
 	for _, want := range []int{0, 1} {

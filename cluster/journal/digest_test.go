@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/scheduled"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // joinAll combines all deliveries. Joined fails until failures is used up.
@@ -100,6 +101,7 @@ func TestDigestEndsWithItsNewestEvent(t *testing.T) {
 // digest.
 func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	due := time.UnixMilli(1812862800000)
 	gathered := func(seq uint64) *event.Delivery {
 		d := newScheduled(seq, "crm", "", due)
@@ -155,6 +157,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 // the deliveries scheduled before it.
 func TestDigestOpenedWithAFastClock(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("crm"))
 	now := time.UnixMilli(1812862800000).UTC()

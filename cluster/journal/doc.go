@@ -10,6 +10,8 @@
 //
 //	Journal           opens and closes the parts
 //	│
+//	├─ logparts       the parts and methods that the services use
+//	│
 //	├─ backend        the three ways to run a log: Single, Cluster and External
 //	│  eventlog       appending events, their history, and live listeners
 //	│  shards         taking a shard over, and reading its events and its queue
@@ -46,12 +48,16 @@
 // The remaining packages import no part but logerr. Each has one mechanism, such as reading a stream (jsclient) or
 // releasing scheduled deliveries (scheduled).
 //
+// The NATS server takes long to compile and to link. Only this package, backend, backup, integrity and their helpers depend on it. The
+// services import logparts and the parts instead of this package.
+//
 // # Where to make a change
 //
 //   - A new stream or bucket belongs in layout: add it to the lists in names.go, define it in plan.go, give it a size in sizes.go,
 //     and raise AssetsVersion. Earlier backups lack it, so backup.ParseManifest must treat it as optional.
 //   - A rule for removing events belongs in retention, and one for evicting other entries in space. Age limits that JetStream
 //     enforces are in layout.
+//   - A new reading method needs a row in allReads (reads_test.go), which every kind of log must answer alike.
 //   - A difference in starting, restoring or stopping one kind of log belongs in backend. The other parts do not know the backend.
 //     They read the mode from layout.Plan, or get a function from open.go.
 //
@@ -79,6 +85,19 @@
 //
 // A full stream refuses new entries with ErrFull. EV first removes routed events (package retention), and REC, seen and
 // answers evict their oldest entries (package space).
+//
+// # Reading
+//
+// Any stream can have gaps, and can lack its first or last message. Package jsclient has a read for each need:
+//
+//	Newest         the newest message that exists
+//	LastSequence   the latest write, even if it was deleted
+//	Since          the first message at or after a time
+//	ScanLeader     exactly the messages that exist; use it if deleted work must not be repeated
+//	Scan           all messages that exist, and perhaps some that were just deleted or replaced
+//	ScanReplica    whatever one replica has
+//
+// Do not ask the server directly for the last message of ">" or for a position by time. Both can be wrong after a deletion.
 //
 // # Durability
 //

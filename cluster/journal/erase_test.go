@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // fileContaining returns a file under dir that contains text, or "".
@@ -195,6 +196,7 @@ func TestEraseFromRecordBatch(t *testing.T) {
 // those receipts.
 func TestEraseReceiptThatPrecedesItsDelivery(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	of := func(wedding string) *event.Record {
 		return &event.Record{V: event.Version, Delivery: &event.DeliveryRecord{ID: "to " + wedding, WeddingID: wedding, Result: &event.Result{}}}
@@ -227,6 +229,8 @@ func TestEraseReceiptThatPrecedesItsDelivery(t *testing.T) {
 // because a receipt is erased before the delivery that links it to a wedding.
 func TestInterruptedRecordErasure(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	of := func(id, wedding string) *event.Record {
 		return &event.Record{V: event.Version, Delivery: &event.DeliveryRecord{ID: id, WeddingID: wedding}}
 	}
@@ -285,5 +289,31 @@ func TestInterruptedRecordErasure(t *testing.T) {
 		if err != nil || len(entries) != others || entries[0].Seq != 2 || entries[1].Seq != 4 || entries[2].Seq != 7 {
 			t.Errorf("interrupted after %d: the remaining records are %+v, %v", after, entries, err)
 		}
+	}
+}
+
+// selectNothing returns a selection that keeps all data.
+func selectNothing() eraser.Selection {
+	return eraser.Selection{
+		Event: func(*event.Event) bool { return false }, Delivery: func(*event.Delivery) bool { return false },
+		Client: func(string, time.Time) bool { return false },
+	}
+}
+
+// Callers repeat an erasure until it finds nothing, so no pass may miss a delivery.
+func TestErasureFindsADeliveryThatIsReleasedMeanwhile(t *testing.T) {
+	t.Parallel()
+	j := open(t)
+	other, theirs := newDelivery(1, "crm"), newScheduled(2, "crm", "", time.Now().Add(time.Hour))
+	enqueue(t, j, other, theirs)
+	s := selectNothing()
+	s.Delivery = func(d *event.Delivery) bool {
+		if d.ID == other.ID {
+			must(t, errors.Join(j.Move(t.Context(), theirs), j.Work.Remove(t.Context(), 2)))
+		}
+		return d.ID == theirs.ID
+	}
+	if found, err := j.Eraser.Erase(t.Context(), s, true); found.Deliveries == 0 || err != nil {
+		t.Errorf("found %+v, error %v; want the released delivery", found, err)
 	}
 }

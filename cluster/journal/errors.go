@@ -1,13 +1,12 @@
 package journal
 
 import (
-	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/lease"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Sentinel errors, for use with errors.Is.
+// Sentinel errors, for use with errors.Is. The packages that do not open a log use the originals.
 var (
 	ErrFull        = stream.ErrFull
 	ErrUnavailable = stream.ErrUnavailable
@@ -20,5 +19,5 @@ var (
 	ErrExternal    = logerr.ErrExternal
 
 	// ErrDamaged means that files of the log have lost data.
-	ErrDamaged = damage.ErrDamaged
+	ErrDamaged = logerr.ErrDamaged
 )

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/shards"
 	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestAppendAndRead(t *testing.T) {
@@ -213,6 +214,8 @@ func TestHistoryPages(t *testing.T) {
 // One call can return more events than fit in a response, or in the queue that receives it.
 func TestHistoryLongerThanOneResponse(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	j := open(t)
 	const total = 9000
 	fill(t, j, total, 1)
@@ -230,6 +233,7 @@ func TestHistoryLongerThanOneResponse(t *testing.T) {
 // The channels are distributed differently, so that the search starts from both good and bad estimates.
 func TestHistoryLast(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	want := map[string][]uint64{}
 	const total = 3000
@@ -409,6 +413,7 @@ func TestClosed(t *testing.T) {
 		"Get":         func() error { _, err := kv.Get(t.Context(), "k"); return err },
 		"Claim":       func() error { _, err := j.Leases().Claim(t.Context(), "1"); return err },
 		"Status":      func() error { _, err := j.Status(t.Context()); return err },
+		"Bounds":      func() error { _, _, err := j.Bounds(t.Context()); return err },
 	} {
 		if err := call(); !errors.Is(err, journal.ErrClosed) {
 			t.Errorf("%s: %v, want ErrClosed", name, err)

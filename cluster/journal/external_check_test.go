@@ -16,6 +16,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // configuredNATS starts a server with the settings of a configuration file.
@@ -86,6 +87,7 @@ func TestExternalWithTooFewServers(t *testing.T) {
 // The remedy for a small account works, the check stores nothing, and a full account can be opened again.
 func TestExternalFitsIntoAccount(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := configuredNATS(t, `
 		max_payload: 4MB
 		accounts { SMALL { jetstream {max_file: 257MB, max_streams: 15, max_consumers: 1}, users: [{user: me, password: hunter2}] } }`)
@@ -130,6 +132,7 @@ func TestExternalWithToken(t *testing.T) {
 
 func TestExternalWithCredentialsFile(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	valid := func(text string, err error) string {
 		if err != nil {
 			t.Fatal(err)

@@ -47,6 +47,8 @@ func openTogether(t *testing.T, cfg journal.Config, nodes int) []*journal.Journa
 
 func TestOpenSurvivesAnyUnansweredRequestAboutAStream(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	srv := startSharedNATS(t)
 	// openLosing opens the log while one of those requests gets no response, and returns their number.
 	openLosing := func(t *testing.T, lost int32) int32 {
@@ -78,6 +80,14 @@ type externalCluster struct {
 	*natstest.Cluster
 	t   *testing.T
 	cfg journal.Config
+}
+
+func startExternalCluster(t *testing.T) externalCluster {
+	t.Helper()
+	servers := natstest.ServeCluster(t)
+	return externalCluster{servers, t, journal.Config{URL: servers.URL(), Logger: logger(t), Patience: time.Minute, External: journal.External{
+		User: natstest.User, Password: event.SecretOf(servers.Password), CA: servers.CA, Cert: servers.Cert, Key: servers.Key,
+	}}}
 }
 
 // awaitCopies waits until the log's streams all have that many replicas, and they are current.
@@ -133,10 +143,7 @@ func (c externalCluster) expectEvent(nodes []*journal.Journal, seq uint64) {
 
 func TestClusterOfExternalServers(t *testing.T) {
 	t.Parallel()
-	servers := natstest.ServeCluster(t)
-	c := externalCluster{servers, t, journal.Config{URL: servers.URL(), Logger: logger(t), Patience: time.Minute, External: journal.External{
-		User: natstest.User, Password: event.SecretOf(servers.Password), CA: servers.CA, Cert: servers.Cert, Key: servers.Key,
-	}}}
+	c := startExternalCluster(t)
 
 	t.Log("many nodes create the log while the servers start")
 	nodes := openTogether(t, c.cfg, 12)

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // besideOlderNodes makes a node create a shared log in format 1.
@@ -48,6 +49,7 @@ func TestSingleNodeSwitchesFormatWhenItStarts(t *testing.T) {
 
 func TestSingleNodeSwitchesFormatOfExternalLog(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNATS(t)
 	relayed(t, n, "old", besideOlderNodes)
 	tool, _ := relayed(t, n, "backup")
@@ -117,6 +119,7 @@ func TestSharedLogSwitchesFormatWhenItOpens(t *testing.T) {
 
 func TestInterruptedFormatSwitchIsFinished(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, elm := startFirstFormat(t)
 	mustClaim(t, elm, "recorder")
 	must(t, elm.BeginSwitch(t.Context()))
@@ -140,6 +143,7 @@ func withLateGossip(old string) func(*journal.Config) {
 
 func TestSharedLogKeepsItsFormatBesideAnOlderNode(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, elm := startFirstFormat(t)
 	mustClaim(t, elm, "recorder")
 	slowly := func(c *journal.Config) { c.LeaseTTL = 5 * time.Second } // elm renews five times meanwhile

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // A full stream refuses new entries and keeps the existing ones.
@@ -185,6 +186,7 @@ func TestDiskReserve(t *testing.T) {
 
 func TestDiskReserveConcurrently(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	var wg sync.WaitGroup
 	for range 50 {

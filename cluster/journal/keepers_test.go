@@ -131,6 +131,7 @@ func TestPowerCutKeepsTheLastSyncedValue(t *testing.T) {
 // The server drops the old value when it compacts a block that still has other values.
 func TestPowerCutAfterCompaction(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j, disk := openOnFakeDisk(t, true)
 	must(t, natsserver.TuneForRandomAccess(j.Server(), "WED"))
 	large := strings.Repeat(".", 200_000)
@@ -173,6 +174,7 @@ func TestCrashRestoresNothingThatWasReplaced(t *testing.T) {
 // The large neighbor keeps the block with all earlier revisions from being compacted.
 func TestRemovedWeddingsStayRemovedAfterCrashes(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t, func(c *journal.Config) { c.SyncAlways = true })
 	ctx, want := t.Context(), map[string]string{"neighbor": strings.Repeat(".", 9000), "returns": "again"}
 	saveWedding(t, j, "neighbor", want["neighbor"], 0)
@@ -193,6 +195,7 @@ func TestRemovedWeddingsStayRemovedAfterCrashes(t *testing.T) {
 // The large neighbors fill blocks, so the deleted revision is in a later block than the one that a crash brings back.
 func TestAWeddingInSeveralBlocksStaysRemoved(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t, func(c *journal.Config) { c.SyncAlways = true })
 	must(t, natsserver.TuneForRandomAccess(j.Server(), "WED"))
 	var revision uint64

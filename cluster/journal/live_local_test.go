@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // expectLive subscribes to a pattern and returns a function that checks the next entry.
@@ -69,6 +70,7 @@ func TestLiveAfterARestart(t *testing.T) {
 // Prev never names an erased event, because a client with the full history would see that as a gap.
 func TestLivePrevSkipsErasedEvents(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		next := expectLive(t, j, "a:*")

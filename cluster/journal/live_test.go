@@ -115,6 +115,7 @@ func TestLivePatterns(t *testing.T) {
 
 func TestLiveInOrderForMany(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	const channels, each = 200, 20
 	var done sync.WaitGroup

@@ -6,8 +6,11 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/offsets"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func wantBundles(t *testing.T, j *journal.Journal, want int) {
@@ -95,6 +98,7 @@ func TestTakeoverFencesBundledOffset(t *testing.T) {
 
 func TestBundledOffsetsOutliveTheirNode(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNATS(t)
 	j, _ := relayed(t, n, "a")
 	for shard := range 2 {
@@ -131,6 +135,8 @@ func TestLargeOffsetStaysOutOfTheBundle(t *testing.T) {
 
 func TestRestoreKeepsBundledOffsets(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	j := open(t)
 	_, evs := shardWithEvents(t, j, 3, 3)
 	evs[1].Ack()
@@ -148,6 +154,7 @@ func TestRestoreKeepsBundledOffsets(t *testing.T) {
 
 func TestBundledOffsetAheadOfTheEventsIsMovedBack(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNATS(t)
 	j, _ := relayed(t, n, "a")
 	fillChannel(t, j, "a:b", 1)
@@ -158,5 +165,38 @@ func TestBundledOffsetAheadOfTheEventsIsMovedBack(t *testing.T) {
 	fillChannel(t, j, "a:b", 1)
 	if got := seqs(t, mustShard(t, j, shard), 1); got[0] != 2 {
 		t.Errorf("%v is routed, want the new event", got)
+	}
+}
+
+func TestACursorVisitsEachUnroutedEventOnce(t *testing.T) {
+	t.Parallel()
+	for _, count := range []int{5, 2200} { // it reads a long range shard by shard
+		t.Run(fmt.Sprint(count), func(t *testing.T) {
+			t.Parallel()
+			eachMode(t, func(t *testing.T, j *journal.Journal) {
+				t.Helper()
+				_, evs := shardWithEvents(t, j, 0, 5)
+				for _, ev := range []*shards.RoutedEvent{evs[0], evs[2]} {
+					ev.Ack()
+				}
+				awaitRouteLag(t, j, 0, 3)
+				fillChannel(t, j, "later", count)
+				var cursor offsets.Cursor
+				var visited []uint64
+				for range 2 {
+					snapshot, err := j.Routing.Advance(t.Context(), &cursor, uint64(5+count), func(ev *event.Event) { visited = append(visited, ev.Seq) })
+					if err != nil {
+						t.Fatal(err)
+					}
+					if channel := evs[0].Event.Channel; !snapshot.Routed(channel, 1) || snapshot.Routed(channel, 2) {
+						t.Error("only the first of the first two events is routed")
+					}
+				}
+				slices.Sort(visited)
+				if len(visited) != 3+count || !slices.Equal(visited[:4], []uint64{2, 4, 5, 6}) || cursor.Position() != uint64(5+count) {
+					t.Errorf("with %d later events, it has visited %d up to %d: %v", count, len(visited), cursor.Position(), visited[:4])
+				}
+			})
+		})
 	}
 }

@@ -23,12 +23,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddinglog"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/journal/offsets"
 	"github.com/wedsync/wedsync/cluster/journal/recordlog"
 	"github.com/wedsync/wedsync/cluster/journal/retention"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
 	"github.com/wedsync/wedsync/cluster/journal/workqueue"
+	"github.com/wedsync/wedsync/cluster/lease"
 )
 
 // Open opens the log, and creates it if the directory or NATS account is empty. It fails with a
@@ -104,7 +106,7 @@ func newJournal(cfg Config) (*Journal, error) {
 	}
 	life, end := context.WithCancelCause(context.Background())
 	j := &Journal{
-		cfg: cfg, log: cfg.Logger, plan: cfg.plan(), path: cfg.servers(), fixedReplicas: fixedReplicas,
+		Log: new(logparts.Log), cfg: cfg, log: cfg.Logger, plan: cfg.plan(), path: cfg.servers(), fixedReplicas: fixedReplicas,
 		life: life, markClosed: func() { end(ErrClosed) }, closed: make(chan struct{}),
 	}
 	j.jet = new(jsclient.Client)
@@ -120,7 +122,7 @@ func (j *Journal) connect(ctx context.Context) (err error) {
 		return err
 	}
 	j.jet.Streams, j.jet.Sync = j.catalog.Streams, j.syncer.Events
-	if j.Alone() {
+	if j.plan.Alone() {
 		j.followOwnEvents()
 	}
 	j.chooseBackend()
@@ -143,12 +145,12 @@ func (j *Journal) connect(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	j.weddings.Store = weddingstore.New(weddingstore.Config{
+	j.weddings = weddingstore.New(weddingstore.Config{
 		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.Health.Disk},
 		Client: j.jet, Pub: j.conns.Pub, Node: j.conns.ID, Logger: j.log,
 		Unreadable: j.Integrity.NoteUnreadable, Damaged: j.Integrity.Damaged,
 	})
-	return j.backend.Join(ctx, j.space, j.weddings.Store)
+	return j.backend.Join(ctx, j.space, j.weddings)
 }
 
 func (j *Journal) chooseBackend() {
@@ -183,13 +185,12 @@ func (j *Journal) assemble() {
 		Life: j.life, Jet: j.jet, JS: j.conns.JS, Bucket: j.Buckets.Get(layout.BucketRouted), Space: j.space, Syncer: j.syncer,
 		Shards: j.catalog.Shards(), Replicas: j.plan.Replicas, Path: j.path, Logger: j.log,
 	}
-	j.weddings.jet = j.jet
 	j.Clients = &clientsync.Store{Jet: j.jet, Buckets: j.Buckets, Space: j.space}
 	var cache *standalone.Cache
 	if j.follower != nil {
 		cache = j.follower.Cache
 	}
-	j.shards = shards.New(j.Shards(), shards.Config{
+	j.shards = shards.New(j.catalog.Marker.Shards, shards.Config{
 		Life: j.life, Conns: j.conns, Jet: j.jet, Offsets: j.Routing, Queue: j.Work, Syncer: j.syncer,
 		Cursors: j.cursors, Cache: cache, Logger: j.log,
 	})
@@ -206,6 +207,13 @@ func (j *Journal) assemble() {
 		Jet: j.jet, Space: j.space, Syncer: j.syncer, Scheduled: j.Work.Scheduled, Records: j.RecordStore,
 		Forget: func(seqs []uint64) { j.hub.Forget(seqs) },
 	}
+	j.Attach(logparts.Internals{
+		Alone: j.plan.Alone(), Catalog: j.catalog, Jet: j.jet, Retrier: j.conns.Retrier, Space: j.space, Shards: j.shards, Weddings: j.weddings,
+		Leases: lease.Config{
+			Store: j.Buckets.Get(layout.BucketShards), Node: j.cfg.Node, TTL: j.cfg.LeaseTTL, Alone: j.plan.Alone(), Closed: j.life.Done(),
+			Logger: j.log.With().Str("component", "leases").Logger(),
+		},
+	})
 }
 
 // openDirectory locks the directory of an embedded log, and checks its marker.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func isNotFound(err error) bool { return errors.Is(err, journal.ErrNotFound) }
@@ -102,6 +103,7 @@ func TestRecordsWaits(t *testing.T) {
 // Records polls, because records from another process cannot wake the reader.
 func TestRecordsOfAnotherProcess(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNATS(t)
 	reader := openWith(t, journal.Config{URL: n.url(), Logger: logger(t)})
 	writer := openWith(t, journal.Config{URL: n.url(), Logger: logger(t)})

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // tiny configures the smallest buckets.
@@ -96,6 +97,7 @@ func TestSessionsEvictAnswers(t *testing.T) {
 
 func TestErasingFromAFullLog(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j, ctx := open(t, tiny), t.Context()
 	var records []*event.Record
 	for _, id := range []string{"erased", "kept-1", "kept-2"} {

@@ -11,11 +11,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // A restore with more shards keeps every position, and hands out exactly the unfinished work, in order.
 func TestRestoreMultipliesShards(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	const names = 12
 	old, dawn := open(t, func(c *journal.Config) { c.Shards = 2 }), time.UnixMilli(1812862800000).UTC()
 	channel := func(i int) string { return fmt.Sprint("couple:a.b:", i) }

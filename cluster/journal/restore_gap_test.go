@@ -9,11 +9,14 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // Each step restores a backup of the log that the previous step has restored.
 func TestRestoresLeaveGaps(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	cfg := journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()}
 	var want []layout.Gap
 	j := openWith(t, cfg)

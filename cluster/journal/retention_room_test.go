@@ -120,6 +120,7 @@ func TestNeededEventsOutliveTheirRemoval(t *testing.T) {
 
 func TestNeededEventStaysIfItCannotBeCopied(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t, smallEventLog, func(c *journal.Config) { c.WorkBytes = 100_000 })
 	appendRouted(t, j, 3)
 	filler := newDelivery(1, "crm")

@@ -172,6 +172,7 @@ func TestLogOfUnroutedEventsCannotMakeRoom(t *testing.T) {
 
 func TestLoweredSizeRemovesRoutedEvents(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
 	smallEventLog(&cfg)
 	j := openWith(t, cfg)
@@ -188,6 +189,7 @@ func TestLoweredSizeRemovesRoutedEvents(t *testing.T) {
 // The ids of removed events are still recognized after a restart.
 func TestDeduplicationOutlastsRemoval(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
 	smallEventLog(&cfg)
 	j := openWith(t, cfg)
@@ -217,6 +219,8 @@ func TestAgeLimitOfEarlierReleaseIsRemoved(t *testing.T) {
 
 func TestRestoreKeepsOldUnroutedEvents(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	j := open(t)
 	mustAppend(t, j, newEvent("a:b"))
 	stored := time.Now()
@@ -242,6 +246,7 @@ func TestRestoreKeepsOldUnroutedEvents(t *testing.T) {
 // The backup has the routing offsets from before the removal, and the events from after it.
 func TestRemovalDuringBackup(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t, smallEventLog)
 	appendRouted(t, j, 5)
 	must(t, j.PutOffset(t.Context(), 0, 6, 1))
@@ -268,6 +273,7 @@ func TestRemovalDuringBackup(t *testing.T) {
 
 func TestMaxStoreScalesTheParts(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	const gib = 1 << 30
 	for name, tc := range map[string]struct {
 		cfg      journal.Config

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func ownWedding(d *event.Delivery) (string, error) { return d.WeddingID, nil }
@@ -63,6 +64,7 @@ func TestReviewQueueReleasesInOrderAndOnce(t *testing.T) {
 
 func TestReviewQueueTakesAFullWorkQueue(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j, ctx := open(t, func(c *journal.Config) { c.WorkBytes = 250_000 }), t.Context()
 	q := j.Work.ReviewQueue()
 	var stored uint64

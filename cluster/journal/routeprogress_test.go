@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // seqs returns the sequences of the next n events.
@@ -200,6 +201,8 @@ func TestRoutingProgressOfEarlierRelease(t *testing.T) {
 // The routing progress is one small value, regardless of the number of events.
 func TestRoutingProgressIsCompact(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	n := startNATS(t)
 	j, _ := relayed(t, n, "a")
 	shard := j.ShardOf("a:b")

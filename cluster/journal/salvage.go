@@ -54,7 +54,7 @@ func Salvage(ctx context.Context, cfg Config, review func(context.Context, *Jour
 		err = review(ctx, j)
 	}
 	if err == nil {
-		s.LostWeddings, err = weddingstore.Lost(ctx, j.weddings.Store)
+		s.LostWeddings, err = weddingstore.Lost(ctx, j.weddings)
 	}
 	if err := errors.Join(err, durability.SyncStore(j.dir, j.Health.Fsync), j.shut()); err != nil {
 		return s, err

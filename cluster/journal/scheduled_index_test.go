@@ -21,6 +21,8 @@ func scheduledCounts(s *ownedShard) map[string]scheduled.Count {
 // Releasing one delivery and counting the rest reads the same amount, however many are scheduled.
 func TestReleaseCostIsIndependentOfOtherScheduledDeliveries(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	dawn := time.UnixMilli(1812862800000).UTC()
 	cost := func(others int) uint64 {
 		j := open(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/scheduled"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // newScheduled returns a delivery that is scheduled until due.
@@ -125,6 +126,7 @@ func TestScheduledUntilItIsDue(t *testing.T) {
 // A closed shard releases nothing, and the next leaseholder releases everything.
 func TestScheduledGoesToTheNextOwner(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	dir := t.TempDir()
 	j := openWith(t, journal.Config{Dir: dir, Logger: logger(t)})
 	dawn := time.UnixMilli(1812862800000)
@@ -159,6 +161,7 @@ func TestScheduledGoesToTheNextOwner(t *testing.T) {
 // Scheduled deliveries leave enough space for their own release.
 func TestScheduledLeavesRoom(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	const size = 100_000
 	j := openWith(t, journal.Config{Dir: t.TempDir(), WorkBytes: size, Logger: logger(t)})
 	dawn := time.UnixMilli(1812862800000)

@@ -108,6 +108,8 @@ func TestTakeOver(t *testing.T) {
 // Deliveries that were acknowledged before Close are not redelivered.
 func TestTakeOverAfterAcks(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		const count = 2000
@@ -151,6 +153,7 @@ func TestTakeOverOfEvents(t *testing.T) {
 // Events that a consumer has already fetched are returned by later calls.
 func TestSmallCallsGetEverything(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("a:b"))
 	expectNothing(t, s.NextEvents) // leaves a consumer open

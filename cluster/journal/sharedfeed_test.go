@@ -46,6 +46,7 @@ func TestShardsShareConsumers(t *testing.T) {
 // A shard that falls behind loses nothing, does not delay the others, and returns to the shared consumer.
 func TestShardCatchesUpWithTheSharedConsumer(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := openWith(t, journal.Config{URL: startNATS(t).url(), Shards: 2, Logger: logger(t)})
 	var want []uint64
 	appendSlow := func(n int) {

@@ -275,6 +275,8 @@ func TestLostLogGetsANewEpoch(t *testing.T) {
 
 func TestEveryPartCanBeEnlarged(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t), MaxStore: 32 << 30}
 	j := openWith(t, cfg)
 	before := status(t, j).Streams

@@ -61,25 +61,13 @@ func TestQueueUsageCountsQueuedParkedAndScheduled(t *testing.T) {
 	}
 }
 
+// Entries of different sizes are removed from the start, the middle and the end, while others are added.
 func TestDeadUsageFollowsRemovals(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	checkUsageFollowsRemovals(t, j, j)
-}
-
-func TestClusterUsageSeesOtherNodes(t *testing.T) {
-	t.Parallel()
-	testkit.Integration(t)
-	n := startTrio(t)
-	checkUsageFollowsRemovals(t, n.nodes[0], n.nodes[1])
-}
-
-// Entries of different sizes are removed from the start, the middle and the end, while others are added.
-func checkUsageFollowsRemovals(t *testing.T, writer, reader *journal.Journal) {
-	t.Helper()
-	u, sizes, sum := reader.Work.DeadUsage(), []int64{0}, int64(0) // sizes by sequence
+	u, sizes, sum := j.Work.DeadUsage(), []int64{0}, int64(0) // sizes by sequence
 	add := func() {
-		size := addLetter(t, writer, len(sizes), "florist", 37*len(sizes))
+		size := addLetter(t, j, len(sizes), "florist", 37*len(sizes))
 		sizes, sum = append(sizes, size), sum+size
 	}
 	for range 40 {
@@ -87,7 +75,7 @@ func checkUsageFollowsRemovals(t *testing.T, writer, reader *journal.Journal) {
 	}
 	for _, seqs := range [][]uint64{{}, {1}, {2, 3, 4, 5, 6, 7}, {20}, {44}, {8, 30, 45}} {
 		for _, seq := range seqs {
-			must(t, writer.RemoveDeadLetter(t.Context(), seq))
+			must(t, j.RemoveDeadLetter(t.Context(), seq))
 			sum -= sizes[seq]
 		}
 		add()

@@ -39,6 +39,8 @@ func weddingFiles(t *testing.T, j *journal.Journal) (files [][]byte) {
 // This test fails if a release of nats-server moves the fields that TuneForRandomAccess sets.
 func TestWeddingFilesAreSmallAndCompacted(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	j, data := open(t), strings.Repeat("x", 10_000)
 	must(t, natsserver.TuneForRandomAccess(j.Server(), "missing"))
 	must(t, natsserver.TuneForRandomAccess(j.Server(), "WED")) // the journal's own call may come later
@@ -92,6 +94,8 @@ func openRestored(t *testing.T, f folder) *journal.Journal {
 
 func TestWeddingsAreBackedUp(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	old := open(t)
 	revision := saveWedding(t, old, "a", "current", saveWedding(t, old, "a", "replaced", 0))
 	saveWedding(t, old, "b", "deleted", 0)
@@ -120,12 +124,16 @@ func patient(c *journal.Config) { c.Patience = erasePatience }
 
 func TestLargestWedding(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	j := open(t, patient)
 	checkLargestWedding(t, j, j)
 }
 
 func TestExternalLargestWedding(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	srv := startNATS(t)
 	srv.stop()
 	srv.Options.MaxPayload = 4 << 20 // the documented minimum
@@ -173,6 +181,8 @@ func checkLargestWedding(t *testing.T, writer, reader *journal.Journal) {
 
 func TestWeddingStreamsAreAddedToEarlierData(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	old := open(t)
 	must(t, journal.DropWeddingStreams(t.Context(), old))
 	restored := openRestored(t, backUpStopped(t, old))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -147,54 +148,60 @@ func TestPowerCutKeepsTheOverlayOfARestoredBase(t *testing.T) {
 	expectWeddings(t, open(t, func(c *journal.Config) { c.Dir = dir }), map[string]string{"w1": "delivered" + synced})
 }
 
-func TestOverlaysLoseNoConcurrentSave(t *testing.T) {
+func TestNoConcurrentSaveOfAWeddingIsLost(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	raceSaves(t, j, j, j)
 }
 
-func TestClusterOverlaysLoseNoConcurrentSave(t *testing.T) {
+func TestClusterLosesNoConcurrentSaveOfAWedding(t *testing.T) {
 	t.Parallel()
 	raceSaves(t, startTrio(t).nodes[:]...)
 }
 
-// raceSaves lets each node add its numbers to one record, in overlays and in bases.
+// raceSaves lets each node add its numbers to some records, which an earlier release has left as bases and overlays.
 func raceSaves(t *testing.T, nodes ...*journal.Journal) {
 	t.Helper()
-	const saves = 30
+	const records, saves = 10, 3
 	facts := strings.Repeat("facts", 5000)
-	saveWithOverlay(t, nodes[0], "w1", facts)
-	var writers sync.WaitGroup
-	for n, j := range nodes {
-		writers.Go(func() {
-			for i := n * saves; i < (n+1)*saves; {
-				v, err := j.Weddings().Get(t.Context(), "w1")
-				data, kept := fmt.Appendf(nil, "<%d>%s", i, v.Data), len(facts)
-				if i%3 == 0 {
-					data, kept = fmt.Appendf(v.Data, "<%d>", i), 0
+	for r := range records {
+		id := strconv.Itoa(r)
+		saveWithOverlay(t, nodes[0], id, facts, "overlaid")
+		var writers sync.WaitGroup
+		for n, j := range nodes {
+			writers.Go(func() {
+				for i := range saves {
+					appendNumber(t, j, id, n*saves+i)
 				}
-				if err == nil {
-					_, err = j.SaveLayered(t.Context(), "w1", data, kept, v.Revision)
-				}
-				if err == nil {
-					i++
-				} else if !errors.Is(err, journal.ErrConflict) {
-					t.Error(err)
-					return
-				}
+			})
+		}
+		writers.Wait()
+		v, err := nodes[0].Weddings().Get(t.Context(), id)
+		must(t, err)
+		numbers, ok := strings.CutPrefix(string(v.Data), "overlaid"+facts)
+		if !ok {
+			t.Fatalf("record %s has lost its overlay: %.20s", id, v.Data)
+		}
+		for i := range saves * len(nodes) {
+			if !strings.Contains(numbers, fmt.Sprintf("<%d>", i)) {
+				t.Errorf("record %s has lost save %d: %s", id, i, numbers)
 			}
-		})
-	}
-	writers.Wait()
-	v, err := nodes[0].Weddings().Get(t.Context(), "w1")
-	must(t, err)
-	for i := range saves * len(nodes) {
-		if !strings.Contains(string(v.Data), "<"+strconv.Itoa(i)+">") {
-			t.Errorf("save %d is lost", i)
 		}
 	}
-	if overlayOf(t, nodes[0]) == "" {
-		t.Error("no save has written an overlay")
+}
+
+// appendNumber adds a number to a record, and starts again after a conflict.
+func appendNumber(t *testing.T, j *journal.Journal, id string, number int) {
+	t.Helper()
+	err := journal.ErrConflict
+	for errors.Is(err, journal.ErrConflict) {
+		var v stream.Value
+		if v, err = j.Weddings().Get(t.Context(), id); err == nil {
+			_, err = j.Weddings().SaveCompressed(t.Context(), id, fmt.Appendf(v.Data, "<%d>", number), v.Revision)
+		}
+	}
+	if err != nil {
+		t.Error(err)
 	}
 }
 

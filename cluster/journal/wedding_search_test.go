@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
 )
@@ -57,17 +56,4 @@ func TestASearchFiltersEachMessageOnce(t *testing.T) {
 		t.Errorf("one further save was followed by %d calls of the filter", filtered)
 	}
 	wantFound(t, s.Search(hasRosa), "overlay", "later")
-}
-
-func TestASearchCanSkipEarlierSaves(t *testing.T) {
-	t.Parallel()
-	j := open(t, patient)
-	saveWedding(t, j, "old", "data", 0)
-	between := time.Now().Add(time.Nanosecond)
-	saveWedding(t, j, "new", "data", 0)
-	for shift, want := range map[time.Duration][]string{-time.Hour: {"old", "new"}, 0: {"new"}, time.Hour: nil} {
-		search := j.Weddings().Search(func(string, []byte) bool { return true })
-		must(t, search.SkipBefore(t.Context(), between.Add(shift)))
-		wantFound(t, search, want...)
-	}
 }

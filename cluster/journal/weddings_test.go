@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // weddingIndex is a copy of the index, kept by FollowIndex.
 type weddingIndex struct {
-	store   *journal.WeddingStore
+	store   *logparts.WeddingStore
 	mu      sync.Mutex
 	entries map[string]string
 	changes int
@@ -123,6 +124,7 @@ func checkWeddingLifecycle(t *testing.T, writer, reader *journal.Journal) {
 // An entry that is replaced before the follower reads it must still be reported before AwaitIndex returns.
 func TestWeddingIndexIsAwaitedWhileEntriesChange(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	index, s := followIndex(t, j), j.Weddings()
 	var all sync.WaitGroup

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // enqueueRange enqueues one delivery for each event sequence in the inclusive range.
@@ -94,6 +95,7 @@ func TestBacklog(t *testing.T) {
 // One call removes many finished deliveries, even those behind an unfinished one.
 func TestFinishedDeliveriesAreRemovedTogether(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		enqueueRange(t, j, 1, 200)
@@ -109,6 +111,7 @@ func TestFinishedDeliveriesAreRemovedTogether(t *testing.T) {
 // Losing the delivery consumer neither loses nor duplicates deliveries.
 func TestDeliveriesSurviveConsumerLoss(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNATS(t)
 	j, relay := relayed(t, n, "a")
 	s := mustShard(t, j, j.ShardOf("crm"))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestEnqueueTwiceStoresOnce(t *testing.T) {
@@ -50,6 +51,7 @@ func TestEnqueueTwiceStoresOnce(t *testing.T) {
 
 func TestEnqueueManyKeepsOrder(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	const total = 2000
 	ds := make([]*event.Delivery, total)
@@ -72,6 +74,7 @@ func TestEnqueueManyKeepsOrder(t *testing.T) {
 // Callers that together exceed the limit on messages in flight must not deadlock.
 func TestConcurrentLargeEnqueues(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	const callers, each = 40, 100
 	var wg sync.WaitGroup
@@ -154,6 +157,7 @@ func parkedSeqs(t *testing.T, j *journal.Journal, integration string) []uint64 {
 // A delivery that is appended again after a crash keeps its position. Large inputs are split into several batches.
 func TestAppendingAgain(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		var ds []*event.Delivery

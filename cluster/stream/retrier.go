@@ -104,6 +104,9 @@ func (r *Retrier) Close() {
 
 type patience struct{}
 
+// Patient returns a context in which several calls share one limit on waiting for the log, starting now.
+func Patient(ctx context.Context) context.Context { return PatientSince(ctx, time.Now()) }
+
 // PatientSince returns a context in which several calls share one limit on waiting for the log. The limit is
 // measured from since.
 func PatientSince(ctx context.Context, since time.Time) context.Context {

@@ -14,8 +14,7 @@ type Level uint8
 
 // The levels, oldest first. A release adds one if its predecessor would ignore or undo part of a request.
 const (
-	AfterA8549827 Level = 6 // release 1.7, the oldest that can run beside this one
-	After475938d1 Level = 7 // lets only updates and declared types change a wedding
+	After475938d1 Level = 7 // release 1.8, the oldest that can run beside this one
 
 	// Current is the level of this program.
 	Current = After475938d1

@@ -24,8 +24,8 @@ func TestGateNamesOlderNodes(t *testing.T) {
 	t.Parallel()
 	wantOlder(t, nil, upgrade.Current, "")
 	nodes := func() []upgrade.Node {
-		return []upgrade.Node{{Name: "ash"}, {Name: "elm"}, {Name: "fir", Level: upgrade.AfterA8549827}, {Name: "oak", Level: upgrade.Current + 1}}
+		return []upgrade.Node{{Name: "ash"}, {Name: "elm"}, {Name: "fir", Level: upgrade.Current}, {Name: "oak", Level: upgrade.Current + 1}}
 	}
-	wantOlder(t, upgrade.NewGate(nodes), upgrade.After475938d1, "ash elm fir")
-	wantOlder(t, upgrade.NewGate(nodes), upgrade.AfterA8549827, "ash elm")
+	wantOlder(t, upgrade.NewGate(nodes), upgrade.Current+1, "ash elm fir")
+	wantOlder(t, upgrade.NewGate(nodes), upgrade.Current, "ash elm")
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -171,7 +172,7 @@ func TestBurnAlertSurvivesRestart(t *testing.T) {
 	waitComponent(t, a.node.URL(), "clickhouse", "")
 	a.burns()
 	testkit.Eventually(t, "20 deliveries in the rollups", func() (string, bool) {
-		report, err := a.node.Analytics().SLO(t.Context(), analytics.SLOQuery{By: analytics.ByIntegration, Now: time.Now(), Among: []string{"sim-studiocloud"}})
+		report, err := a.node.Analytics().SLO(t.Context(), analytics.SLOQuery{By: model.ByIntegration, Now: time.Now(), Among: []string{"sim-studiocloud"}})
 		return fmt.Sprintf("%+v, %v", report, err), err == nil && len(report.Rows) == 1 && report.Rows[0].Total == 20
 	})
 	if err := a.node.Close(); err != nil {

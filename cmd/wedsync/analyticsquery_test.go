@@ -14,6 +14,7 @@ import (
 
 func TestAnalystQueriesAndConnects(t *testing.T) {
 	t.Parallel()
+	testkit.WholeNode(t)
 	testkit.Integration(t)
 	testkit.Need(t, testkit.ClickHouse)
 	dir := t.TempDir()

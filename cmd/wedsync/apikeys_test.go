@@ -118,7 +118,7 @@ func TestDeliveriesAndAuditSearch(t *testing.T) {
 
 	var audit cli.Page[analytics.AuditRow]
 	testkit.EventuallyEqual(t, "the audit record of the pause", 1, func() int {
-		d.read(&audit, "audit", "--action=integration.pause", "--actor=admin:admin", "--outcome=ok", "--until=2099-01-01T00:00:00Z")
+		d.read(&audit, "audit", "--action=integration.pause", "--actor=admin:admin", "--outcome=ok", testkit.NextYear("--until=YYYY-06-01T00:00:00Z"))
 		return len(audit.Items)
 	})
 	if a := audit.Items[0]; a.Target != "sim-slack" || a.From != "127.0.0.1" {

@@ -2,16 +2,21 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // copyKeys puts a node's keys into another data folder, as an operator does.
@@ -112,5 +117,50 @@ func TestIncompleteBackupIsRejected(t *testing.T) {
 				t.Errorf("restored: %+v", got)
 			}
 		})
+	}
+}
+
+// yesterday sets a node's manual clock to a day before the real time, by which the commands date a backup and its restore.
+func yesterday(c *node.Config) { c.Clock = clock.NewManual(time.Now().Add(-24 * time.Hour)) }
+
+// backUpDuringOutage returns an online backup of the wedding c1, whose supplier's CRM has a pending delivery. It ends the outage.
+func (p product) backUpDuringOutage(crm *scriptedSystem) (folder string) {
+	p.t.Helper()
+	p.connectSystem(crm, `url: "$URL", body: wedding`, `bearer_token: s3cret`)
+	p.step("PATCH c1", fmt.Sprintf(`{"couple":"Nora & Sam","start":%q}`, p.node.Now().AddDate(0, 1, 0).Format(time.RFC3339)))
+	p.step("PUT c1/participants/42?notify=true", `{"name":"Lea"}`)
+	crm.always(http.StatusServiceUnavailable, "")
+	p.publishAged(0, "c1", "guest_count.changed", `{"guestCount":104}`)
+	p.node.AdvanceTo(p.node.Now().Add(time.Minute))
+	testkit.Eventually(p.t, "the stored delivery", func() (any, bool) {
+		pending, err := p.node.Journal.Work.Waiting(p.t.Context(), 0, 10)
+		return pending, err == nil && len(pending) == 1
+	})
+	folder = filepath.Join(p.t.TempDir(), "backup")
+	p.do("log", "backup", "--to", folder)
+	crm.always(http.StatusOK, "")
+	crm.take()
+	return folder
+}
+
+func TestAPendingDeliveryToACRMWaitsForTheReview(t *testing.T) {
+	t.Parallel()
+	p, crm := newProduct(t, yesterday), startScriptedSystem(t)
+	backup := p.backUpDuringOutage(crm)
+	cfg := p.node.Config()
+	if err := errors.Join(p.node.Close(), os.RemoveAll(filepath.Join(cfg.Data, node.LogFolder))); err != nil {
+		t.Fatal(err)
+	}
+	crm.take()
+	if got := wedsync(t, "log", "restore", "--from", backup, "--data", cfg.Data, "--log-level=error"); got.code != exitOK {
+		t.Fatalf("%+v", got)
+	}
+	p.node.StartAgain()
+	p.node.AdvanceTo(p.node.Now().Add(time.Hour))
+	p.wantSilence("before the review", crm)
+	p.do("weddings", "review", "--all")
+	p.node.Flush()
+	if got := crm.take(); len(got) != 2 || !strings.Contains(got[0], "104") || got[1] != got[0] {
+		t.Errorf("after the review: %q, want the pending change and the review's repeat of the wedding", got)
 	}
 }

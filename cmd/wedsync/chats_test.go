@@ -66,17 +66,12 @@ func TestAChatIsToldWhatAPersonIs(t *testing.T) {
 	p.wantOne("a deletion", chat.take(), "Nora & Sam", "no longer needed")
 }
 
-// A body that uses only the wedding leaves the state that release 1.7 has stored for a chat.
-func TestAChatThatWasStoredAsASystemContinuesWhereItWas(t *testing.T) {
+func TestASystemThatBecomesAChatContinuesWhereItWas(t *testing.T) {
 	t.Parallel()
 	p, chat := newProduct(t, func(c *node.Config) { c.Reminders.Enabled = true }), startScriptedSystem(t)
 	p.connectSystem(chat, `url: "$URL", body: wedding`, "")
 	p.bookWithItems()
 	chat.take()
-	if err := p.node.Close(); err != nil {
-		t.Fatal(err)
-	}
-	p.node.StartAgain()
 	p.connectSystem(chat, `url: "$URL/{weddingId}", body: 'wedding.place + ": " + message.text'`, "")
 	p.node.AdvanceTo(p.node.Now().Add(48 * time.Hour))
 	p.wantSilence("without a change", chat)

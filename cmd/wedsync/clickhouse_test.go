@@ -15,7 +15,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
@@ -53,7 +53,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	if got := wedsync(t, "erase", couple, "-y", "--addr", addr, "--data", data); got.code != exitOK || !strings.Contains(got.out, "removed") {
 		t.Errorf("once more: %+v", got)
 	}
-	var report analytics.SLOReport
+	var report model.SLOReport
 	out := wedsync(t, "slo", "--json", "--since=1h", "--by=wedding", "--addr", addr, "--data", data)
 	if err := json.Unmarshal([]byte(out.out), &report); err != nil || len(report.Rows) != 1 || report.Rows[0].Total != otherDeliveries {
 		t.Errorf("after it slo reports %s, %v", out.out, err)
@@ -81,7 +81,7 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 		t.Fatalf("%+v: %v", got, err)
 	}
 	// One delivery is dead-lettered and then replayed, so it counts as delivered.
-	want := demo.Result{Scenes: 5, Passed: 5, Events: 13, Deliveries: 28, Delivered: 28, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
+	want := demo.Result{Scenes: 5, Passed: 5, Events: 13, Deliveries: 33, Delivered: 33, Superseded: 5, SuccessRate: 1, ClickHouse: result.ClickHouse}
 	if result != want || !strings.HasPrefix(result.ClickHouse, "26.") {
 		t.Errorf("result = %+v, want %+v", result, want)
 	}
@@ -98,11 +98,11 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 	defer stop()
 	addr, ended := serving(ctx, t, "--data", data, "--clickhouse=embedded", "--name=demo")
 	waitComponent(t, addr, "clickhouse", "")
-	// The fourth scene adds four systems, four mails, of which one bounces, the SMS that replaces it, and the reply to the planner.
+	// The fourth scene adds five systems, four mails, of which one bounces, the SMS that replaces it, and the reply to the planner.
 	// The DJ's reminder repeats what he has, so it does not count. The form goes to the participants, and then to one mailbox.
-	total := result.Deliveries + 12
+	total := result.Deliveries + 13
 	testkit.Eventually(t, "the SLO to count the demo's deliveries", func() (string, bool) {
-		var report analytics.SLOReport
+		var report model.SLOReport
 		out := wedsync(t, "slo", "--json", "--since=1h", "--addr", addr, "--data", data)
 		err := json.Unmarshal([]byte(out.out), &report)
 		return out.out, err == nil && len(report.Rows) == 1 && report.Rows[0].Total == total && report.Rows[0].Dead == 1
@@ -211,6 +211,7 @@ func TestNodeServesWithoutItsClickHouse(t *testing.T) {
 
 func TestNodeStopsIfRequiredEngineIsMissing(t *testing.T) {
 	t.Parallel()
+	testkit.WholeNode(t)
 	c := testConfig(t)
 	c.ClickHouse.DSN, c.ClickHouse.Library = recording.Embedded, "/does/not/exist"
 	var logs bytes.Buffer

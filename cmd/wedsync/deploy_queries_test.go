@@ -14,9 +14,9 @@ import (
 	"github.com/VictoriaMetrics/metricsql"
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 )
 
@@ -255,12 +255,12 @@ func burnRulesWanted() map[string]string {
 		"IntegrationsNeedAttention": `max by (vendor) (wedsync_vendor_alerts{severity="ticket"}) > 0`,
 	}
 	for _, o := range []struct {
-		objective   analytics.Objective
+		objective   model.Objective
 		bad, of     string
 		page, under string
-	}{{analytics.ForSuccess, "dead", "counted", "DeliveriesFail", "DeliveriesFailSlowly"}, {analytics.ForLatency, "late", "timed", "DeliveriesLate", "DeliveriesLateSlowly"}} {
-		terms := map[analytics.Severity][]string{}
-		for _, p := range append([]analytics.BurnPair{live.SuddenPair()}, analytics.BurnPairs()...) {
+	}{{model.ForSuccess, "dead", "counted", "DeliveriesFail", "DeliveriesFailSlowly"}, {model.ForLatency, "late", "timed", "DeliveriesLate", "DeliveriesLateSlowly"}} {
+		terms := map[model.Severity][]string{}
+		for _, p := range append([]model.BurnPair{live.SuddenPair()}, model.BurnPairs()...) {
 			var parts []string
 			for _, d := range []time.Duration{p.Short, p.Long} {
 				w := windows(d)
@@ -283,8 +283,8 @@ func burnRulesWanted() map[string]string {
 			parts = append(parts, fmt.Sprintf("wedsync:slo_%s:increase%s >= %d", o.bad, windows(p.Long), alerts.DefaultMinFailures))
 			terms[p.Severity] = append(terms[p.Severity], "("+strings.Join(parts, " and ")+")")
 		}
-		all[o.page] = strings.Join(terms[analytics.SeverityPage], " or ")
-		all[o.under] = strings.Join(terms[analytics.SeverityTicket], " or ")
+		all[o.page] = strings.Join(terms[model.SeverityPage], " or ")
+		all[o.under] = strings.Join(terms[model.SeverityTicket], " or ")
 	}
 	return all
 }

@@ -143,6 +143,7 @@ type composeFile struct {
 // loopback.
 func TestComposedNodes(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	testkit.Integration(t)
 	compose := documents[composeFile](t, "docker-compose.yml")[0]
 	script := compose.Services["keys"].Command[0]

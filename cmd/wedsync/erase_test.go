@@ -163,17 +163,17 @@ mappings:
 		d.do("publish", "planner:"+couple, "timeline.updated", `{"coupleId":"`+couple+`","coupleName":"`+couple+`","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
 	}
 	for _, couple := range []string{"maja-7", "maja-70"} {
-		testnode.ExpectEqual(d.node, "one event and one held delivery of "+couple, [2]int{1, 1}, func() [2]int {
+		testnode.ExpectEqual(d.node, "the event, its copy for the couple and one held delivery of "+couple, [2]int{2, 1}, func() [2]int {
 			var got struct{ Data map[string][]json.RawMessage }
 			d.read(&got, "export-data", couple)
 			return [2]int{len(got.Data["events"]), len(got.Data["deliveries"])}
 		})
 	}
 	var e eraseResult
-	if d.read(&e, "erase", "maja-7", "--yes"); e.Removed.Events != 1 || e.Removed.Deliveries != 1 || !e.Left.none() {
+	if d.read(&e, "erase", "maja-7", "--yes"); e.Removed.Events != 2 || e.Removed.Deliveries != 1 || !e.Left.none() {
 		t.Errorf("erased %+v", e)
 	}
-	if d.read(&e, "erase", "maja-70", "--dry-run"); e.Left.Events != 1 || e.Left.Deliveries != 1 {
+	if d.read(&e, "erase", "maja-70", "--dry-run"); e.Left.Events != 2 || e.Left.Deliveries != 1 {
 		t.Errorf("of the others there is %+v", e)
 	}
 }

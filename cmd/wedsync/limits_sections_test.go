@@ -32,7 +32,7 @@ var limitSections = []struct{ title, limits, advice string }{
 		title: "Requests",
 		limits: `
 			node.otherConns access.maxStrange access.maxStrangeEach edge.Config.MaxHeaderBytes edge.readTimeout api.maxOnceBody
-			ingest.roomAround api.maxPublished ingest.maxAppendBytes deliveries.MaxWait op.MaxWork analytics.MaxFound api.maxIdempotency
+			ingest.roomAround api.maxPublished ingest.maxAppendBytes deliveries.MaxWait op.MaxWork model.MaxFound api.maxIdempotency
 			api.maxKeptAnswer access.maxName access.maxChannels access.codesPerHour access.codeTries site.codesPerSource site.codesPerNode
 			access.maxSessions site.maxViews site.MaxForm observer.maxListed portal.maxForm portal.maxListedWeddings`,
 		advice: `

@@ -77,18 +77,18 @@ func TestSceneOutboxAsDocumented(t *testing.T) {
 
 	// The trigger works for a role that has no access to the outbox.
 	db.exec(`CREATE ROLE app; GRANT ALL ON weddings TO app`)
-	db.exec(`SET ROLE app; INSERT INTO weddings VALUES ('c1', '2027-06-12T13:00:00Z', 'Europe/Berlin')`)
-	waitStart("2027-06-12T15:00:00+02:00")
+	db.exec(testkit.NextYear(`SET ROLE app; INSERT INTO weddings VALUES ('c1', 'YYYY-06-12T13:00:00Z', 'Europe/Berlin')`))
+	waitStart(testkit.NextYear("YYYY-06-12T15:00:00+02:00"))
 	if err := db.try(`SET ROLE app; SELECT * FROM wedsync.outbox`); err == nil || !strings.Contains(err.Error(), "permission denied") {
 		t.Errorf("another role reads the outbox: %v", err)
 	}
-	db.exec(`BEGIN; UPDATE weddings SET ceremony_time = '2027-06-12T09:00:00Z'; ROLLBACK`)
+	db.exec(testkit.NextYear(`BEGIN; UPDATE weddings SET ceremony_time = 'YYYY-06-12T09:00:00Z'; ROLLBACK`))
 	db.exec(`UPDATE weddings SET ceremony_time = ceremony_time`)
 	db.exec(`DROP TRIGGER wedsync ON weddings`)
 	for _, example := range outboxManual(t)[1:] {
-		db.exec(example)
+		db.exec(strings.ReplaceAll(example, "2027-", testkit.NextYear("YYYY-")))
 	}
-	waitStart("2027-06-12T16:00:00+02:00")
+	waitStart(testkit.NextYear("YYYY-06-12T16:00:00+02:00"))
 	db.waitDrained()
 	if couple, supplier := numbersOn(t, n, "couple:updates:c1"), numbersOn(t, n, "supplier:dashboard:42"); len(couple) != 3 || len(supplier) != 1 {
 		t.Errorf("the couple has %d events and the supplier %d, want 3 and 1", len(couple), len(supplier))
@@ -102,10 +102,10 @@ func TestTheExampleTriggerFollowsAnUntidyWedding(t *testing.T) {
 	db.exec(`DROP TABLE bookings, items; ALTER TABLE weddings ALTER id TYPE bigint USING id::bigint`)
 	n := startOutboxNode(t, db.nodeDSN())
 	for _, step := range [][2]string{
-		{`INSERT INTO weddings VALUES (7, '2027-06-12T13:00:00Z', 'Europe/Berlin'), (8, NULL, NULL)`, "2027-06-12T15:00:00+02:00"},
+		{testkit.NextYear(`INSERT INTO weddings VALUES (7, 'YYYY-06-12T13:00:00Z', 'Europe/Berlin'), (8, NULL, NULL)`), testkit.NextYear("YYYY-06-12T15:00:00+02:00")},
 		{`UPDATE weddings SET time_zone = 'Europe/London' WHERE id = 7`, "Europe/London"},
 		{`UPDATE weddings SET ceremony_time = NULL`, `"postponed"`},
-		{`UPDATE weddings SET ceremony_time = '2027-09-04T13:00:00Z' WHERE id = 7`, "2027-09-04T14:00:00+01:00"},
+		{testkit.NextYear(`UPDATE weddings SET ceremony_time = 'YYYY-09-04T13:00:00Z' WHERE id = 7`), testkit.NextYear("YYYY-09-04T14:00:00+01:00")},
 	} {
 		db.exec(step[0])
 		testkit.Eventually(t, step[1], func() (result, bool) {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // eachSchemaInRealTime is like eachSchema, for tests that compare the time of a row with that of an erasure or a deletion.
@@ -33,41 +35,104 @@ func (p *mirroredProduct) loadIfMirrored() {
 	}
 }
 
+// approveAfterErasure is like approve, but follows the command's advice to run it again. The reader retries the marks of an erased or
+// deleted wedding and ends their wait, which can happen between the command's listing and its approval.
+func (p *mirroredProduct) approveAfterErasure() {
+	p.t.Helper()
+	testkit.Eventually(p.t, "an approval of all that was shown", func() (result, bool) {
+		got := p.outboxCommand(strings.NewReader("y\n"), "approve")
+		if got.code != 0 && !strings.Contains(got.errors, "have changed since they were shown") {
+			p.t.Fatalf("approving: %+v", got)
+		}
+		return got, got.code == 0
+	})
+	p.node.Do(p.db.waitDrained)
+}
+
+// approveAfterRetry confirms the command's prompt only when the reader has reduced the waiting rows to a number.
+func (p *mirroredProduct) approveAfterRetry(erase func(), left int) {
+	p.t.Helper()
+	got := p.outboxCommand(lateYes(func() {
+		erase()
+		testkit.EventuallyEqual(p.t, "the rows that still wait", fmt.Sprint(left), func() string {
+			// An idle reader retries seldom.
+			p.apply(`INSERT INTO wedsync.outbox (event) VALUES ('{"channels": ["office:calls"], "type": "note.added", "payload": {}}')`)
+			return p.db.value(`SELECT count(*) FROM wedsync.outbox WHERE event -> 'waiting' <> '[]'`)
+		})
+	}), "approve")
+	p.has(got.errors, fmt.Sprintf("approved %d of", left))
+	p.node.Do(p.db.waitDrained)
+	p.wantWaiting(1, "No removal waits")
+}
+
+const cancelFour = `UPDATE weddings SET status = 'cancelled', couple = couple || ' Berg', venue = 'Loft' WHERE id <= 'w4'`
+
+// removeThree erases w1, and deletes w2 and w3.
+func (p *mirroredProduct) removeThree() {
+	p.t.Helper()
+	p.erase("weddings/w1", `{}`)
+	p.send("", "DELETE", "/api/weddings/w2", "")
+	p.send("", "DELETE", "/api/weddings/w3", "")
+	// No memory of the deletion is needed, however long the wait has been.
+	p.db.exec(`UPDATE wedsync.outbox SET created_at = clock_timestamp() WHERE event ->> 'wedding' = 'w3'`)
+}
+
+// wantThreeGone checks that cancelFour has changed only w4, and that a later write brings no erased value back.
+func (p *mirroredProduct) wantThreeGone() {
+	p.t.Helper()
+	p.takeErrors()
+	p.loadIfMirrored()
+	for _, id := range []string{"w1", "w2", "w3"} {
+		p.has(p.get("weddings/"+id), "refused")
+	}
+	p.has(p.get("weddings/w4"), "Berg", `"status":"cancelled"`)
+
+	p.apply(`UPDATE weddings SET venue = 'Fort' WHERE id IN ('w1', 'w2')`)
+	p.has(p.get("weddings/w1"), "Fort")
+	p.lacks("weddings/w1", "Liv")
+	p.has(p.get("weddings/w2"), "Fort", `"status":"cancelled"`)
+}
+
 func TestOutboxApprovalBringsNoWeddingBack(t *testing.T) {
 	t.Parallel()
 	eachSchemaInRealTime(t, func(p *mirroredProduct) {
-		p.apply(`UPDATE weddings SET status = 'cancelled', couple = couple || ' Berg', venue = 'Loft' WHERE id <= 'w4'`)
-		p.erase("weddings/w1", `{}`)
-		p.send("", "DELETE", "/api/weddings/w2", "")
-		p.send("", "DELETE", "/api/weddings/w3", "")
-		// No memory of the deletion is needed, however long the wait has been.
-		p.db.exec(`UPDATE wedsync.outbox SET created_at = clock_timestamp() WHERE event ->> 'wedding' = 'w3'`)
-		p.approve()
-		p.takeErrors()
-		p.loadIfMirrored()
-		for _, id := range []string{"w1", "w2", "w3"} {
-			p.has(p.get("weddings/"+id), "refused")
-		}
-		p.has(p.get("weddings/w4"), "Berg", `"status":"cancelled"`)
-
-		p.apply(`UPDATE weddings SET venue = 'Fort' WHERE id IN ('w1', 'w2')`)
-		p.has(p.get("weddings/w1"), "Fort")
-		p.lacks("weddings/w1", "Liv")
-		p.has(p.get("weddings/w2"), "Fort", `"status":"cancelled"`)
+		p.apply(cancelFour)
+		p.removeThree()
+		p.approveAfterErasure()
+		p.wantThreeGone()
 	})
+}
+
+func TestOutboxRetryBringsNoWeddingBack(t *testing.T) {
+	t.Parallel()
+	p := startMirroredProduct(t, postgresTime)
+	p.apply(sixWeddings, cancelFour)
+	p.approveAfterRetry(p.removeThree, 1)
+	p.wantThreeGone()
 }
 
 func TestOutboxApprovalGivesAnErasedCoupleNoNewKey(t *testing.T) {
 	t.Parallel()
-	p := startMirroredProduct(t, postgresTime)
-	p.apply(sixWeddings, `DELETE FROM weddings WHERE id <= 'w3';
-		INSERT INTO weddings SELECT 'new-' || id, ceremony_time, time_zone, couple, venue FROM saved.weddings WHERE id <= 'w3'`)
-	p.erase("weddings/w1", `{}`)
-	p.approve()
-	p.waitEmpty()
-	p.loadIfMirrored()
-	p.has(p.get("weddings/new-w1"), "refused")
-	p.has(p.get("weddings/new-w2"), "Liv & Per 2")
+	for name, retryFirst := range map[string]bool{"immediately": false, "after a retry": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := startMirroredProduct(t, postgresTime)
+			p.apply(sixWeddings, `DELETE FROM weddings WHERE id <= 'w3';
+				INSERT INTO weddings SELECT 'new-' || id, ceremony_time, time_zone, couple, venue FROM saved.weddings WHERE id <= 'w3'`)
+			erase := func() { p.erase("weddings/w1", `{}`) }
+			if retryFirst {
+				p.approveAfterRetry(erase, 2)
+				p.restart() // a new reader retries the new keys immediately
+			} else {
+				erase()
+				p.approveAfterErasure()
+			}
+			p.waitEmpty()
+			p.loadIfMirrored()
+			p.has(p.get("weddings/new-w1"), "refused")
+			p.has(p.get("weddings/new-w2"), "Liv & Per 2")
+		})
+	}
 }
 
 func TestOutboxApprovalBringsNoPersonBack(t *testing.T) {
@@ -82,7 +147,7 @@ func TestOutboxApprovalBringsNoPersonBack(t *testing.T) {
 				('w3', 9, 'band', 'Tor Vik', '+47 406 12 346');
 			INSERT INTO items VALUES ('w3', 2, 'Ring +47 40 61 23 45 10 minutes ahead', '12:00', 9), ('w3', 3, 'Encore', '23:00', 9)`)
 		p.erase("people", `{"person":"+4740612345"}`)
-		p.approve()
+		p.approveAfterErasure()
 		p.loadIfMirrored()
 		for id, participant := range map[string]string{"w1": "7", "w2": "8", "w6": "7"} {
 			path := "weddings/" + id + "/participants"

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
@@ -62,9 +63,9 @@ func TestDeliveriesHaveOwnersPublishersAndDestinations(t *testing.T) {
 	report := func(want string, args ...string) {
 		t.Helper()
 		testkit.EventuallyEqual(t, fmt.Sprint("the report ", args), want, func() string {
-			var r analytics.SLOReport
+			var r model.SLOReport
 			d.read(&r, append([]string{"slo"}, args...)...)
-			return fmt.Sprint(cli.Convert(r.Rows, func(r analytics.SLORow) string { return fmt.Sprintf("%s:%d/%d", r.Key, r.Delivered, r.Total) }))
+			return fmt.Sprint(cli.Convert(r.Rows, func(r model.SLORow) string { return fmt.Sprintf("%s:%d/%d", r.Key, r.Delivered, r.Total) }))
 		})
 	}
 	report("[:2/2]", "--supplier=s1")

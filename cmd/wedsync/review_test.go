@@ -37,7 +37,8 @@ func (o *weddingOffice) restored(backup string, flags ...string) (*weddingOffice
 func TestWeddingsAreReviewedAfterARestore(t *testing.T) {
 	t.Parallel()
 	old := newWeddingOffice(t, backupTime)
-	day := func(days int) string { return time.Now().AddDate(0, 0, days).Format(time.DateOnly) }
+	today := time.Now()
+	day := func(days int) string { return today.AddDate(0, 0, days).Format(time.DateOnly) }
 	const imports = "weddings import - --time-zone Europe/Lisbon --yes"
 	old.expect("ID,Couple,Date\nsoon,Inês & Rui,"+day(4)+"\nlater,Bo & Kai,"+day(200)+"\nreview,Eve & Ada,"+day(300), imports, exitOK)
 	backup := filepath.Join(t.TempDir(), "backup")

@@ -122,7 +122,7 @@ func (d *desk) gauge(name string) string {
 }
 
 // timeline is a payload that every simulated vendor accepts.
-const timeline = `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill","schedule":[{"time":"16:00","title":"Ceremony"}],"notes":"none","weddingDate":"2027-06-12"}`
+var timeline = testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-06-12T16:00:00+02:00","venue":"Old Mill","schedule":[{"time":"16:00","title":"Ceremony"}],"notes":"none","weddingDate":"YYYY-06-12"}`)
 
 func TestScenePublishedEventIsDeliveredSigned(t *testing.T) {
 	t.Parallel()

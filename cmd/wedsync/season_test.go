@@ -222,6 +222,7 @@ func TestWeddingsThatAreMergedIntoEachOtherStayReadable(t *testing.T) {
 
 func TestDemoServesASeasonAndItsMail(t *testing.T) {
 	t.Parallel()
+	testkit.WholeNode(t)
 	ctx, stop := context.WithCancel(t.Context())
 	printed, out := io.Pipe()
 	ended := make(chan error)

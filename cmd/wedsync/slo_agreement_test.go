@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -43,7 +44,7 @@ func TestLongEveryDisplayAgreesOnAnOutage(t *testing.T) {
 	}
 	publish := func(kind string, n int) {
 		for i := range n {
-			d.do("publish", "known:faults", "timeline.updated", fmt.Sprintf(`{"coupleId":"%s-%d","ceremonyTime":"2027-06-12T16:00:00+02:00"}`, kind, i))
+			d.do("publish", "known:faults", "timeline.updated", fmt.Sprintf(testkit.NextYear(`{"coupleId":"%s-%d","ceremonyTime":"YYYY-06-12T16:00:00+02:00"}`), kind, i))
 		}
 	}
 	const good, refused, stuck = 4, 6, 8
@@ -55,7 +56,7 @@ func TestLongEveryDisplayAgreesOnAnOutage(t *testing.T) {
 	faults.Add(vendors.Fault{Status: 503})
 	publish("stuck", stuck)
 
-	s.agree(analytics.Tally{Total: good + refused, Delivered: good, Dead: refused, Waiting: stuck})
+	s.agree(model.Tally{Total: good + refused, Delivered: good, Dead: refused, Waiting: stuck})
 	if out := d.do("slo", "--by=wedding"); len(regexp.MustCompile(`(?m)^stuck-\d +0 +0 +1 +0 +- +- +- +0.00 % +MISSED`).FindAllString(out, -1)) != stuck {
 		t.Errorf("the weddings with a pending delivery do not all miss the objective:\n%s", out)
 	}
@@ -63,7 +64,7 @@ func TestLongEveryDisplayAgreesOnAnOutage(t *testing.T) {
 	for _, letter := range dead.Items {
 		d.do("dead", "replay", fmt.Sprint(letter.Seq))
 	}
-	s.agree(analytics.Tally{Total: good + refused + stuck, Delivered: good + refused + stuck, Recovered: refused})
+	s.agree(model.Tally{Total: good + refused + stuck, Delivered: good + refused + stuck, Recovered: refused})
 }
 
 // displays reads the objectives from every place that shows them.
@@ -75,22 +76,22 @@ type displays struct {
 }
 
 // agree waits until every display shows want. The API decides InTime, which depends on the machine's speed.
-func (s displays) agree(want analytics.Tally) {
+func (s displays) agree(want model.Tally) {
 	s.t.Helper()
 	key := http.Header{"Authorization": {"Bearer " + cli.ReadKey(s.node.Config().Data+"/"+node.APIKeyFile)}}
-	for _, by := range analytics.Dimensions() {
+	for _, by := range model.Dimensions() {
 		testkit.Eventually(s.t, "the API's report by "+string(by), func() (string, bool) {
 			_, text := s.asks(http.MethodGet, "/api/slo?by="+string(by), "", "", "", key)
-			var report analytics.SLOReport
+			var report model.SLOReport
 			err := json.Unmarshal([]byte(text), &report)
 			got := sumOfRows(&report)
-			if want.Excluded = got.Excluded; by == analytics.ByOverall {
+			if want.Excluded = got.Excluded; by == model.ByOverall {
 				want.InTime = got.InTime
 			}
-			return fmt.Sprintf("%+v, %v in %.300s", got, err, text), got == want && report.Source == analytics.Recorded
+			return fmt.Sprintf("%+v, %v in %.300s", got, err, text), got == want && report.Source == model.Recorded
 		})
-		testkit.EventuallyEqual(s.t, "the command's report by "+string(by), want, func() analytics.Tally {
-			var report analytics.SLOReport
+		testkit.EventuallyEqual(s.t, "the command's report by "+string(by), want, func() model.Tally {
+			var report model.SLOReport
 			s.read(&report, "slo", "--compare", "--by="+string(by))
 			return sumOfRows(&report)
 		})
@@ -98,14 +99,14 @@ func (s displays) agree(want analytics.Tally) {
 			want.Total, want.Dead, want.Recovered, want.InTime, want.Waiting)
 	}
 	s.awaitSQL("SELECT countIf(state = 'dead'), countIf(state = 'fixed'), countIf(state = 'pending'), countIf(late) FROM delivery_states",
-		want.Dead, want.Recovered, want.Waiting, want.Bad(analytics.ForLatency))
-	standing := analytics.NewStanding(want)
+		want.Dead, want.Recovered, want.Waiting, want.Bad(model.ForLatency))
+	standing := model.NewStanding(want)
 	s.checkPage(&standing)
 	s.checkSQLDashboard(&standing)
 	s.checkPrometheus(&standing)
 }
 
-func sumOfRows(report *analytics.SLOReport) (sum analytics.Tally) {
+func sumOfRows(report *model.SLOReport) (sum model.Tally) {
 	for i := range report.Rows {
 		sum.Add(report.Rows[i].Tally)
 	}
@@ -130,7 +131,7 @@ func (s displays) awaitSQL(query string, want ...any) {
 	testkit.EventuallyEqual(s.t, query, fmt.Sprintf("%.6v", want), func() string { return fmt.Sprintf("%.6v", s.sql(query)) })
 }
 
-func (s displays) checkPage(want *analytics.Standing) {
+func (s displays) checkPage(want *model.Standing) {
 	s.t.Helper()
 	shown := func(rate float64) string { return strconv.FormatFloat(math.Round(1e4*rate)/100, 'f', -1, 64) + " %" }
 	texts := []string{
@@ -145,7 +146,7 @@ func (s displays) checkPage(want *analytics.Standing) {
 	})
 }
 
-func (s displays) checkSQLDashboard(want *analytics.Standing) {
+func (s displays) checkSQLDashboard(want *model.Standing) {
 	s.t.Helper()
 	filter := regexp.MustCompile(`\$__timeFilter\((\w+)\)`)
 	for _, hours := range []int{1, 30 * 24} {
@@ -166,7 +167,7 @@ func (s displays) checkSQLDashboard(want *analytics.Standing) {
 	}
 }
 
-func (s displays) checkPrometheus(want *analytics.Standing) {
+func (s displays) checkPrometheus(want *model.Standing) {
 	s.t.Helper()
 	queries := map[string]string{}
 	for _, p := range readDashboard(s.t, "deliveries.json").Panels {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -40,31 +40,31 @@ func TestSLOSaysThatItIsIncomplete(t *testing.T) {
 
 func TestSLOTextOutput(t *testing.T) {
 	t.Parallel()
-	tally := analytics.Tally{Total: 1000, Delivered: 900, Dead: 100, InTime: 890, Recovered: 2, Excluded: 7}
-	standing := analytics.Standing{Tally: tally, Success: analytics.NewSLI(analytics.ForSuccess, tally), Latency: analytics.NewSLI(analytics.ForLatency, tally)}
-	row := analytics.SLORow{
-		Key: "", Standing: standing, Windows: []analytics.SLOWindow{{Window: event.Duration(time.Hour), Standing: standing}, {Window: event.Duration(168 * time.Hour)}},
-		Burn: analytics.NewBurns(func(w time.Duration) analytics.Tally {
+	tally := model.Tally{Total: 1000, Delivered: 900, Dead: 100, InTime: 890, Recovered: 2, Excluded: 7}
+	standing := model.Standing{Tally: tally, Success: model.NewSLI(model.ForSuccess, tally), Latency: model.NewSLI(model.ForLatency, tally)}
+	row := model.SLORow{
+		Key: "", Standing: standing, Windows: []model.SLOWindow{{Window: event.Duration(time.Hour), Standing: standing}, {Window: event.Duration(168 * time.Hour)}},
+		Burn: model.NewBurns(func(w time.Duration) model.Tally {
 			if w == 30*time.Minute {
-				return analytics.Tally{Total: 100, Delivered: 100, InTime: 100}
+				return model.Tally{Total: 100, Delivered: 100, InTime: 100}
 			}
 			return tally
 		}),
 	}
-	report := analytics.SLOReport{By: analytics.ByOverall, Rows: []analytics.SLORow{row}, Burnt: analytics.Burnt{
-		Vendors: []analytics.BurntBy{{Key: "slack", Dead: 100, Share: 1}}, Weddings: []analytics.BurntBy{{Dead: 60, Share: 0.6}, {Key: "a\nb", Dead: 40, Share: 0.4}},
+	report := model.SLOReport{By: model.ByOverall, Rows: []model.SLORow{row}, Burnt: model.Burnt{
+		Vendors: []model.BurntBy{{Key: "slack", Dead: 100, Share: 1}}, Weddings: []model.BurntBy{{Dead: 60, Share: 0.6}, {Key: "a\nb", Dead: 40, Share: 0.4}},
 	}}
 	overall, err := json.Marshal(report)
 	if err != nil {
 		t.Fatal(err)
 	}
-	report.By, report.Others = analytics.ByWedding, 19_900
+	report.By, report.Others = model.ByWedding, 19_900
 	wedding, err := json.Marshal(report)
 	if err != nil {
 		t.Fatal(err)
 	}
 	report.Others = 0
-	report.By, report.Source, report.Why, report.Silent = analytics.ByVendor, analytics.Live, "it is away", []string{"n2", "n3"}
+	report.By, report.Source, report.Why, report.Silent = model.ByVendor, model.Live, "it is away", []string{"n2", "n3"}
 	live, err := json.Marshal(report)
 	if err != nil {
 		t.Fatal(err)
@@ -125,9 +125,9 @@ func (w *twoLines) Write(p []byte) (int, error) {
 
 // recount computes the report from the records in the log, independently of ClickHouse and the analytics
 // package. It assumes that all records are recent.
-func recount(t *testing.T, n *testnode.Node, by func(*event.DeliveryRecord) string) map[string]analytics.Tally {
+func recount(t *testing.T, n *testnode.Node, by func(*event.DeliveryRecord) string) map[string]model.Tally {
 	t.Helper()
-	sums := map[string]analytics.Tally{}
+	sums := map[string]model.Tally{}
 	for after := uint64(0); ; {
 		entries, err := n.Journal.Records(t.Context(), after, 1000, 100*time.Millisecond)
 		if err != nil {
@@ -177,7 +177,7 @@ func TestSceneSLOEqualsTheRecomputation(t *testing.T) {
 	}
 	fix := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422, Contains: "refused"})
 	publish := func(id, of string) {
-		payload := fmt.Sprintf(`{"coupleId":"c%s","notes":%q,"ceremonyTime":"2027-06-12T16:00:00+02:00"}`, of, id)
+		payload := fmt.Sprintf(testkit.NextYear(`{"coupleId":"c%s","notes":%q,"ceremonyTime":"YYYY-06-12T16:00:00+02:00"}`), of, id)
 		d.do("publish", "known:faults", "timeline.updated", payload, "--id="+id)
 	}
 	const good, refused = 20, 6
@@ -197,8 +197,8 @@ func TestSceneSLOEqualsTheRecomputation(t *testing.T) {
 		"integration": func(r *event.DeliveryRecord) string { return r.Integration }, "category": func(r *event.DeliveryRecord) string { return string(r.Category) },
 		"event_type": func(r *event.DeliveryRecord) string { return r.EventType }, "wedding": func(r *event.DeliveryRecord) string { return r.WeddingID },
 	}
-	all := testkit.Eventually(t, "all deliveries and both replays in the report", func() (all analytics.Tally, ok bool) {
-		var report analytics.SLOReport
+	all := testkit.Eventually(t, "all deliveries and both replays in the report", func() (all model.Tally, ok bool) {
+		var report model.SLOReport
 		if d.read(&report, "slo", "--since=1h"); len(report.Rows) == 1 {
 			all = report.Rows[0].Tally
 			for _, w := range report.Rows[0].Windows {
@@ -214,12 +214,12 @@ func TestSceneSLOEqualsTheRecomputation(t *testing.T) {
 	}
 	for by, key := range keys {
 		want := recount(t, d.node, key)
-		var report analytics.SLOReport
+		var report model.SLOReport
 		text := d.do("slo", "--json", "--since=1h", "--by="+by)
 		if err := json.Unmarshal([]byte(text), &report); err != nil {
 			t.Fatal(err)
 		}
-		got := map[string]analytics.Tally{}
+		got := map[string]model.Tally{}
 		for _, row := range report.Rows {
 			got[row.Key] = row.Tally
 			for _, w := range row.Windows {
@@ -248,7 +248,7 @@ func TestAnOutageCountsWhileItLasts(t *testing.T) {
 		d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, fmt.Sprint("--id=late-", i))
 	}
 	testnode.Expect(d.node, "the outage to count", func() (any, bool) {
-		var report analytics.SLOReport
+		var report model.SLOReport
 		d.read(&report, "slo", "--by=vendor")
 		for _, row := range report.Rows {
 			if row.Key == "studiocloud" {

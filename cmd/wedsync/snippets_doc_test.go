@@ -113,9 +113,9 @@ integrations:
 func TestTheManualsStepsConnectADatabase(t *testing.T) {
 	t.Parallel()
 	db := startPostgres(t)
-	db.exec(`CREATE TABLE weddings (id text PRIMARY KEY, couple text, ceremony_time timestamptz, time_zone text);
+	db.exec(testkit.NextYear(`CREATE TABLE weddings (id text PRIMARY KEY, couple text, ceremony_time timestamptz, time_zone text);
 		CREATE TABLE bookings (wedding_id text, supplier_id bigint, role text);
-		INSERT INTO weddings VALUES ('w1', 'Ana & Ben', '2030-06-15T14:00:00Z', 'Europe/Berlin')`)
+		INSERT INTO weddings VALUES ('w1', 'Ana & Ben', 'YYYY-06-15T14:00:00Z', 'Europe/Berlin')`))
 	page := readDocument(t, "build/database.md")
 	printSchema, _, _ := strings.Cut(strings.TrimPrefix(page.blocks["console"][0], "$ "), " | psql ")
 	db.exec(newShell(t).run(printSchema))
@@ -127,7 +127,7 @@ func TestTheManualsStepsConnectADatabase(t *testing.T) {
 		{command: serve + " --ready-file ready >node.log 2>&1 &\nuntil [ -s ready ]; do sleep 0.1; done"},
 		{
 			command: "until wedsync outbox diff >/dev/null 2>&1; do sleep 0.1; done; wedsync weddings show w1 | grep ^start",
-			output:  []string{"start 2030-06-15T16:00:00+02:00 ..."},
+			output:  []string{testkit.NextYear("start YYYY-06-15T16:00:00+02:00 ...")},
 		},
 		{command: stopInShell},
 	})

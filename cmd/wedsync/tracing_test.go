@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -199,7 +200,12 @@ func TestOneEventIsOneTrace(t *testing.T) {
 	all := sink.of(traceID, sender)
 	request := only(t, all, sender, "POST /api/channels/{name}/publish")
 	publish := only(t, all, hex.EncodeToString(request.SpanId), "publish")
-	route := only(t, all, hex.EncodeToString(publish.SpanId), "route")
+	routes := under(all, hex.EncodeToString(publish.SpanId), "route")
+	slices.SortFunc(routes, func(a, b *trace.Span) int { return cmp.Compare(a.StartTimeUnixNano, b.StartTimeUnixNano) })
+	if len(routes) != 2 || text(routes[1].Attributes, "wedsync.channel") != "couple:updates:c1" {
+		t.Fatalf("the trace has the routes %v, want the event's and then that of the change on the couple's channel", routes)
+	}
+	route := routes[0]
 	if text(publish.Attributes, "wedsync.channel") != "supplier:dashboard:42" || number(request, "http.response.status_code") != 202 ||
 		number(route, "wedsync.deliveries") < 2 || request.Kind != trace.Span_SPAN_KIND_SERVER || publish.Kind != trace.Span_SPAN_KIND_PRODUCER {
 		t.Errorf("the spans say %v, %v, %v", request, publish, route)

@@ -182,7 +182,8 @@ func readDocCommands(t *testing.T, path string) []docCommand {
 func (c docCommand) pattern() *regexp.Regexp {
 	text := regexp.QuoteMeta(normalizeSpace(strings.Join(c.output, "\n")))
 	for name, form := range map[string]string{
-		"<id>": `[A-Za-z0-9_-]+`, "<n>": `[0-9.]+`, "<time>": `[0-9][0-9:.TZ +-]*[0-9Z]`, regexp.QuoteMeta("..."): `[^\n]*`,
+		"<id>": `[A-Za-z0-9_-]+`, "<n>": `[0-9.]+`, "<time>": `[0-9][0-9:.TZ +-]*[0-9Z]`, "<year>": `[0-9]{4}`,
+		regexp.QuoteMeta("..."): `[^\n]*`,
 	} {
 		text = strings.ReplaceAll(text, name, form)
 	}

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
@@ -36,11 +35,7 @@ func newWeddingOffice(t *testing.T, change ...func(*node.Config)) *weddingOffice
 	return &weddingOffice{c, t, n}
 }
 
-var (
-	nextYear = strconv.Itoa(testnode.Monday().Year() + 1)
-	// realNextYear is read once, so that a test can span New Year's Eve.
-	realNextYear = strconv.Itoa(time.Now().Year() + 1)
-)
+var nextYear = strconv.Itoa(testnode.Monday().Year() + 1)
 
 // nextYearIn replaces YEAR for a node with the manual clock.
 func nextYearIn(text string) string {
@@ -52,7 +47,7 @@ func (o *weddingOffice) dated(text string) string {
 	if o.node.Config().Clock.Manual() {
 		return nextYearIn(text)
 	}
-	return strings.ReplaceAll(text, "YEAR", realNextYear)
+	return strings.ReplaceAll(text, "YEAR", testkit.NextYear("YYYY"))
 }
 
 // expect runs a command with the given input. It checks the exit code, and that the output has each wanted text.

@@ -136,7 +136,7 @@ spec:
       containers:
         -
           name: wedsync
-          image: wedsync/wedsync:1.8.0
+          image: wedsync/wedsync:1.9.0
           env:
             - name: WEDSYNC_CONFIG
               value: /etc/wedsync/wedsync.yaml
@@ -234,7 +234,7 @@ spec:
       containers:
         -
           name: wedsync
-          image: wedsync/wedsync:1.8.0
+          image: wedsync/wedsync:1.9.0
           env:
             - name: WEDSYNC_CONFIG
               value: /etc/wedsync/wedsync.yaml

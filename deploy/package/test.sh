@@ -108,7 +108,7 @@ start_vendors() {
 
 # check_delivery publishes an event and waits until the simulator prints that it received it.
 check_delivery() {
-  wedsync publish --id "$1" supplier:dashboard:42 timeline.updated '{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}' >/dev/null
+  wedsync publish --id "$1" supplier:dashboard:42 timeline.updated '{"coupleId":"c1","ceremonyTime":"'$(($(date +%Y) + 1))'-06-12T16:00:00+02:00"}' >/dev/null
   local line
   until [[ ${line:-} == *'"studiocloud"'*"\"$1\""* ]]; do
     read -r -t 60 line <&"$vendor" || fail "the event $1 did not arrive"

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -106,7 +105,7 @@ func (s *Sessions) redeem(ctx context.Context, link string, guest bool) (token e
 	}
 	name := hashOf(link)
 	one.Ends = s.cfg.Now().UTC()
-	if err := s.update(ctx, name, one); errors.Is(err, journal.ErrConflict) {
+	if err := s.update(ctx, name, one); errors.Is(err, stream.ErrConflict) {
 		return token, fmt.Errorf("%w: the link has already been used", ErrUnknown)
 	} else if err != nil {
 		return token, err

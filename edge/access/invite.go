@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 var personName = regexp.MustCompile(`^[^/\p{Cc}]{1,64}$`)
@@ -51,7 +51,7 @@ func (p *People) store(ctx context.Context, by *Caller, in Key, changeRole bool)
 		} else {
 			k, err = p.create(ctx, by, wanted)
 		}
-		if !errors.Is(err, journal.ErrConflict) {
+		if !errors.Is(err, stream.ErrConflict) {
 			return k, former, err
 		}
 		if _, err := keys.await(ctx, func(at uint64) bool { return at > seen }); err != nil {

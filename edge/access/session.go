@@ -13,7 +13,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/bus"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -197,7 +196,7 @@ func (s *Sessions) use(name string, one session) {
 		}
 	})
 	s.later(func(ctx context.Context) { // if the queue is full, a later use will be recorded
-		if err := s.update(ctx, name, one); err != nil && !errors.Is(err, journal.ErrConflict) && ctx.Err() == nil {
+		if err := s.update(ctx, name, one); err != nil && !errors.Is(err, stream.ErrConflict) && ctx.Err() == nil {
 			s.cfg.Logger.Warn().Err(err).Msg("cannot store a session's extended expiry; it may expire early on other nodes")
 		}
 	})

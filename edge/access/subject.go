@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Identify returns the entrances of the people whom a code has tied to an [Attempt.Subject], or [ErrUnknown]. A later
@@ -51,7 +51,7 @@ func (p *People) subjectOf(ctx context.Context, a Attempt) (string, error) {
 		return "", nil
 	}
 	value, err := p.Codes.Get(ctx, savedSubjectKey(a.Browser))
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+	if err != nil && !errors.Is(err, stream.ErrNotFound) {
 		return "", err
 	}
 	var saved savedSubject

@@ -9,11 +9,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // No page, action or live stream shows an agency another one's wedding, although they share a supplier.
 func TestPagesKeepAgenciesApart(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	s, planners := startSeason(t), map[string]*browser{}
 	var scopes []access.Scope
 	for _, kind := range access.Scopes() {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // hiddenInputs returns the hidden inputs of a response.
@@ -42,17 +44,22 @@ func TestAConcurrentEditIsShownAndNotOverwritten(t *testing.T) {
 func TestTheFormReadsTimesInTheWeddingsZone(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
-	s.send(http.MethodPatch, "/api/weddings/w1", `{"couple":"Ida & Bo","start":"2097-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`)
+	s.send(http.MethodPatch, "/api/weddings/w1", testkit.NextYear(`{"couple":"Ida & Bo","start":"YYYY-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`))
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	must(t, err)
+	_, springForward := time.Date(s.day.Year()+1, time.January, 1, 0, 0, 0, 0, berlin).ZoneBounds()
+	skipped := "time=02:30&start=" + springForward.Format(time.DateOnly)
 	for query, want := range map[string]string{
-		"start=2097-12-14":            "2097-12-14T15:00:00+01:00",
-		"end=01:30":                   "2097-06-16T01:30:00+02:00",
-		"timeZone=America/New_York":   "2097-06-15T15:00:00-04:00",
-		"start=2097-03-31&time=02:30": "the clocks skip this time",
-		"timeZone=Berlin":             "choose the wedding’s time zone",
-		"guestCount=many":             "enter a whole number",
-		"couple=":                     "enter the couple",
-		"time=15:00":                  "nothing to save",
+		"start=YYYY-12-14":          "YYYY-12-14T15:00:00+01:00",
+		"end=01:30":                 "YYYY-06-16T01:30:00+02:00",
+		"timeZone=America/New_York": "YYYY-06-15T15:00:00-04:00",
+		skipped:                     "the clocks skip this time",
+		"timeZone=Berlin":           "choose the wedding’s time zone",
+		"guestCount=many":           "enter a whole number",
+		"couple=":                   "enter the couple",
+		"time=15:00":                "nothing to save",
 	} {
+		query, want = testkit.NextYear(query), testkit.NextYear(want)
 		form, _ := url.ParseQuery(query)
 		if got := s.planner.post("/admin/wedding/w1/preview", form, htmx()...); !strings.Contains(got.body, want) {
 			t.Errorf("%s: got %s, want %q", query, got.body, want)
@@ -64,10 +71,10 @@ func TestOnlyMappedAddressesStayOnThePage(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
 	s.put("/api/mappings/office", `{"pattern":"couple:updates:*","types":["timeline.updated"],"targets":[{"integration":"post","recipients":["office@example.com"]}]}`)
-	s.send(http.MethodPatch, "/api/weddings/w1", `{"couple":"Ida & Bo","start":"2097-06-15T15:00:00Z"}`)
+	s.send(http.MethodPatch, "/api/weddings/w1", testkit.NextYear(`{"couple":"Ida & Bo","start":"YYYY-06-15T15:00:00Z"}`))
 	s.planner.await("/admin/wedding/w1", "office@example.com", "Up to date")
-	s.send(http.MethodPatch, "/api/weddings/w1", `{"start":"2097-06-22T15:00:00Z"}`)
-	s.planner.await("/admin/wedding/w1", "office@example.com", "Not told yet")
+	s.send(http.MethodPatch, "/api/weddings/w1", testkit.NextYear(`{"start":"YYYY-06-22T15:00:00Z"}`))
+	s.planner.await("/admin/wedding/w1", "office@example.com", "22 June", "Up to date") // once told, she is kept up to date
 	s.send(http.MethodDelete, "/api/mappings/office", "")
 	s.planner.get("/admin/wedding/w1").hides(t, "office@example.com")
 }
@@ -76,7 +83,7 @@ func TestAPostponementRemovesNoItems(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
 	s.send(http.MethodPatch, "/api/weddings/w1",
-		`{"couple":"Ida & Bo","start":"2097-06-15T15:00:00Z","items":{"toasts":{"title":"Toasts","after":"ceremony","offset":90,"info":true}}}`)
+		testkit.NextYear(`{"couple":"Ida & Bo","start":"YYYY-06-15T15:00:00Z","items":{"toasts":{"title":"Toasts","after":"ceremony","offset":90,"info":true}}}`))
 	review := s.planner.post("/admin/wedding/w1/preview", formOf("changes", `{"status":"postponed"}`), htmx()...)
 	review.shows(t, "postponed")
 	review.hides(t, "Toasts")

@@ -60,7 +60,7 @@ func (s *season) press(action string) response {
 
 func TestUndoASuppliersCancellation(t *testing.T) {
 	t.Parallel()
-	s := startSeasonWithOwners(t, suppliersDecide)
+	s := startSeasonWith(t, setup{factOwners: suppliersDecide})
 	s.book()
 	s.asRosa("wedding.cancelled", "")
 	s.planner.await(annas, "Rosa Müller has cancelled the wedding.", "Undo tells everyone that the wedding takes place.")
@@ -82,7 +82,7 @@ func TestUndoASuppliersCancellation(t *testing.T) {
 
 func TestHistoryNamesTheOwnerOfAKey(t *testing.T) {
 	t.Parallel()
-	s := startSeasonWithOwners(t, suppliersDecide)
+	s := startSeasonWith(t, setup{factOwners: suppliersDecide})
 	s.book()
 	_, err := s.ingest.Publish(t.Context(), ingest.Draft{
 		Channel: "supplier:dashboard:s-17", Type: "timeline.updated", Source: "api", Author: supplierAuthor("s-17"),
@@ -94,7 +94,7 @@ func TestHistoryNamesTheOwnerOfAKey(t *testing.T) {
 
 func TestWrongYearStaysUnderTheOldDateUntilUndone(t *testing.T) {
 	t.Parallel()
-	s := startSeasonWithOwners(t, suppliersDecide)
+	s := startSeasonWith(t, setup{factOwners: suppliersDecide})
 	s.book()
 	wrong := s.day.AddDate(0, 0, -365)
 	s.asRosa("wedding.date_changed", s.ceremony(-365, "11:30")+",")
@@ -111,7 +111,7 @@ func TestWrongYearStaysUnderTheOldDateUntilUndone(t *testing.T) {
 
 func TestProposalsAreSettledTogetherAndAsShown(t *testing.T) {
 	t.Parallel()
-	s := startSeasonWithOwners(t, map[string]string{"place": "api", "guestCount": "api", "schedule": "api"})
+	s := startSeasonWith(t, setup{factOwners: map[string]string{"place": "api", "guestCount": "api", "schedule": "api"}})
 	s.book()
 	s.asRosa("timeline.updated", `"venue":"Tom's \"Barn\" & Bar","guestCount":64,`)
 	s.planner.await(annas, "Rosa Müller proposes Tom", "instead of Old Mill.", "Rosa Müller proposes 64.")

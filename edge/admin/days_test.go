@@ -7,29 +7,43 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 func TestRangesCountFromTodayAtTheWedding(t *testing.T) {
 	t.Parallel()
-	s := startSeason(t)
-	now := time.Now().UTC()
-	hours := 25 - now.Hour() // 01:00 on UTC's next day
-	if hours > 14 {
-		hours = -now.Hour() - 2 // 22:00 on its previous day
-	}
-	now = now.In(time.FixedZone("", hours*3600))
-	late := time.Date(now.Year(), now.Month(), now.Day(), 23, 45, 0, 0, now.Location())
-	for couple, start := range map[string]string{
-		"Tonight": late.Format(time.RFC3339), "Untimed": now.Format(time.DateOnly), "Gone": now.AddDate(0, 0, -1).Format(time.DateOnly),
+	for _, moment := range []string{
+		// Each line has both sides of the wedding's midnight, and then both sides of UTC's.
+		"2027-06-11T23:30:00+12:00", "2027-06-12T00:30:00+12:00", "2027-06-12T11:30:00+12:00", "2027-06-12T12:30:00+12:00",
+		"2027-06-11T23:30:00-10:00", "2027-06-12T00:30:00-10:00", "2027-06-12T13:30:00-10:00", "2027-06-12T14:30:00-10:00",
 	} {
-		s.send(http.MethodPatch, "/api/weddings/"+couple, fmt.Sprintf(`{"couple":%q,"start":%q,"timeZone":"Etc/GMT%+d"}`, couple, start, -hours))
+		t.Run(moment, func(t *testing.T) {
+			t.Parallel()
+			now, err := time.Parse(time.RFC3339, moment)
+			must(t, err)
+			_, offset := now.Zone()
+			s := startSeasonWith(t, setup{clock: clock.NewManual(now.UTC())})
+			add := func(couple, start, status string) {
+				s.send(http.MethodPatch, "/api/weddings/"+couple,
+					fmt.Sprintf(`{"couple":%q,"start":%q,"status":%q,"timeZone":"Etc/GMT%+d"}`, couple, start, status, -offset/3600))
+			}
+			yesterday, tomorrow := now.AddDate(0, 0, -1), now.AddDate(0, 0, 1)
+			add("Tonight", now.Format(time.DateOnly)+"T23:45:00"+now.Format("Z07:00"), "planned")
+			add("Untimed", now.Format(time.DateOnly), "planned")
+			add("Gone", yesterday.Format(time.DateOnly), "planned")
+			add("Dropped", tomorrow.Format(time.DateOnly), "cancelled")
+
+			const heading = "2 January 2006"
+			for _, span := range []string{"all", "month"} {
+				s.planner.await(stored+"?range="+span, "Tonight", "Untimed", "Today, "+now.Format(heading))
+				s.planner.get(stored+"?range="+span).hides(t, "Gone")
+			}
+			s.planner.await(stored+"?q=Dropped", "Tomorrow, "+tomorrow.Format(heading))
+			s.planner.await(stored+"?range=past", "Gone", yesterday.Format(heading))
+			s.planner.get(stored+"?range=past").hides(t, "Tonight", "Untimed", "Today, ")
+		})
 	}
-	for _, span := range []string{"all", "month"} {
-		s.planner.await(stored+"?range="+span, "Tonight", "Untimed", "Today, ")
-		s.planner.get(stored+"?range="+span).hides(t, "Gone")
-	}
-	s.planner.await(stored+"?range=past", "Gone")
-	s.planner.get(stored+"?range=past").hides(t, "Tonight", "Untimed", "Today, ")
 }
 
 func TestAPostponedWeddingKeepsItsDays(t *testing.T) {

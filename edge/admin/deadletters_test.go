@@ -66,7 +66,7 @@ func TestDeadLetterFiltersAndDetails(t *testing.T) {
 	b := n.signedIn(t, adminKey)
 	for query, want := range map[string]int{
 		"": 3, "?integration=a": 3, "?integration=b": 0, "?vendor=webhook": 3, "?vendor=slack": 0, "?reason=http_422": 3, "?reason=park_limit": 0,
-		"?type=timeline.updated": 3, "?type=x.y": 0, "?channel=c:2": 1, "?channel=+c:*+": 3, "?since=1h": 3, "?since=2099-01-01T00:00:00Z": 0,
+		"?type=timeline.updated": 3, "?type=x.y": 0, "?channel=c:2": 1, "?channel=+c:*+": 3, "?since=1h": 3, testkit.NextYear("?since=YYYY-06-01T00:00:00Z"): 0,
 		fmt.Sprintf("?after=%d", letters[0].Seq): 2,
 	} {
 		got := b.get("/admin/dead-letters" + query)
@@ -153,6 +153,7 @@ func TestGiveUpPendingDelivery(t *testing.T) {
 
 func TestBulkReplayRunsInSteps(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, letters := refusing(t, 30)
 	b := n.signedIn(t, adminKey)
 	post := func(act string, form url.Values, want ...string) string {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -37,8 +38,8 @@ type oneDelivery struct {
 	messages []analytics.MessageRow
 }
 
-func (s oneDelivery) Deliveries(context.Context, analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error) {
-	return s.ends, analytics.Cursor{}, nil
+func (s oneDelivery) Deliveries(context.Context, analytics.DeliveryQuery) ([]analytics.DeliveryRow, model.Cursor, error) {
+	return s.ends, model.Cursor{}, nil
 }
 
 func (s oneDelivery) Messages(context.Context, string) ([]analytics.MessageRow, error) {

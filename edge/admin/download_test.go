@@ -14,13 +14,16 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/export"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestDownloadHasEveryMatchThatTheKeyMaySee(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startTwoOwners(t)
 	const many = export.PageSize + 5
 	for i := range many {
@@ -56,11 +59,11 @@ func TestDownloadHasEveryMatchThatTheKeyMaySee(t *testing.T) {
 // failingStore returns one page of audit records, and fails on the second.
 type failingStore struct{ fakeAnalytics }
 
-func (failingStore) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, analytics.Cursor, error) {
+func (failingStore) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, model.Cursor, error) {
 	if q.After.At != 0 {
-		return nil, analytics.Cursor{}, errors.New("an internal cause")
+		return nil, model.Cursor{}, errors.New("an internal cause")
 	}
-	return []analytics.AuditRow{{Actor: "admin:ada"}}, analytics.Cursor{At: 1, Seq: 1}, nil
+	return []analytics.AuditRow{{Actor: "admin:ada"}}, model.Cursor{At: 1, Seq: 1}, nil
 }
 
 func TestFailedDownloadIsAborted(t *testing.T) {

@@ -7,15 +7,16 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding/answers"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestAPostponementKeepsItsNewDate(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
-	s.send(http.MethodPatch, "/api/weddings/w1", `{"couple":"Ida & Bo","start":"2097-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`)
-	moved := s.planner.post("/admin/wedding/w1/preview", formOf("status", "postponed", "start", "2097-09-21"), htmx()...)
-	moved.shows(t, "2097-09-21T15:00:00+02:00")
+	s.send(http.MethodPatch, "/api/weddings/w1", testkit.NextYear(`{"couple":"Ida & Bo","start":"YYYY-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`))
+	moved := s.planner.post("/admin/wedding/w1/preview", formOf("status", "postponed", "start", testkit.NextYear("YYYY-09-21")), htmx()...)
+	moved.shows(t, testkit.NextYear("YYYY-09-21T15:00:00+02:00"))
 	moved.hides(t, "To be announced")
 
 	undated := s.planner.post("/admin/wedding/w1/preview", formOf("status", "postponed", "start", ""), htmx()...)
@@ -74,9 +75,9 @@ func TestAQuestionIsAnsweredInTheWayThatItCame(t *testing.T) {
 
 func TestTheReviewNamesTheItemsThatNobodyIsToldAbout(t *testing.T) {
 	t.Parallel()
-	s := startSeason(t)
+	s := startSeasonWith(t, setup{clock: clock.NewManual(time.Date(2024, time.January, 8, 12, 0, 0, 0, time.UTC))})
 	const page, api = "/admin/wedding/w1", "/api/weddings/w1"
-	s.send(http.MethodPatch, api, `{"couple":"Ida & Bo","start":"2097-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`)
+	s.send(http.MethodPatch, api, `{"couple":"Ida & Bo","start":"2024-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`)
 	s.send(http.MethodPut, api+"/participants/kit", `{"name":"Kit","role":"Harpist"}`)
 	s.send(http.MethodPost, api+"/draft/items", `{"text":"09:00 Tuning - Kit\n15:00 Ceremony (40 min)\n17:00 Croquet\n21:00 Toasts\n01:00 Loading - Kit"}`)
 	const callTimes = "<strong>09:00\nSun 16 Jun"

@@ -29,8 +29,8 @@ func TestIncidentBannerAppearsOnEveryPage(t *testing.T) {
 		t.Fatalf("the banner shows an incident before the outage: %s", calm)
 	}
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
-	n.happen(t, "c:1", `{"coupleId":"c1","coupleName":"Amélie & Jonas","ceremonyTime":"2099-07-04T15:00:00+02:00"}`)
-	n.happen(t, "c:2", `{"coupleId":"c2","coupleName":"Ada & Bo","ceremonyTime":"2099-06-06T15:00:00+02:00"}`)
+	n.happen(t, "c:1", testkit.NextYear(`{"coupleId":"c1","coupleName":"Amélie & Jonas","ceremonyTime":"YYYY-07-04T15:00:00+02:00"}`))
+	n.happen(t, "c:2", testkit.NextYear(`{"coupleId":"c2","coupleName":"Ada & Bo","ceremonyTime":"YYYY-06-06T15:00:00+02:00"}`))
 	n.happen(t, "c:3", `{"coupleId":"c2","guestCount":90}`)
 	s.next("incident", "down</strong> since")
 	const waiting = "/admin/deliveries?integration=a&amp;outcome=waiting&amp;vendor=webhook"
@@ -40,7 +40,7 @@ func TestIncidentBannerAppearsOnEveryPage(t *testing.T) {
 		body := b.get("/admin/deliveries?outcome=waiting").body
 		_, weddings, _ := strings.Cut(body, "2 weddings affected")
 		ada, jonas := strings.Index(weddings, "Ada &amp; Bo"), strings.Index(weddings, "Amélie &amp; Jonas")
-		return body, ada > 0 && jonas > ada && strings.Contains(weddings, "Sat 6 June 2099")
+		return body, ada > 0 && jonas > ada && strings.Contains(weddings, testkit.NextYear(" 6 June YYYY"))
 	})
 	b.get("/admin/deliveries?outcome=waiting&wedding=nobody").shows(t, "No pending deliveries.")
 	n.sim.Faults().Clear()

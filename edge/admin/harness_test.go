@@ -27,6 +27,7 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/edge"
@@ -94,11 +95,16 @@ func (n *node) audited() string {
 
 func start(t *testing.T, change ...func(*api.Config)) *node {
 	t.Helper()
-	return startWithOwners(t, nil, change...)
+	return startWith(t, setup{}, change...)
 }
 
-// startWithOwners is like start, for a node on which some facts have an owner.
-func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(*api.Config)) *node {
+// setup holds the settings of a node that are not the API's.
+type setup struct {
+	factOwners map[string]string
+	clock      *clock.Clock // tells the date to the weddings and the pages; nil is the real time
+}
+
+func startWith(t *testing.T, with setup, change ...func(*api.Config)) *node {
 	t.Helper()
 	testkit.ForgetCleanups(t)
 	n := &node{}
@@ -118,7 +124,7 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 	n.registry, err = registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: buckets["config"], Secrets: buckets["secrets"]}, Sealer: sealer, Logger: zerolog.Nop()})
 	must(t, err)
 	t.Cleanup(n.registry.Close)
-	n.ingest, err = ingest.New(ingest.Config{Log: n.journal})
+	n.ingest, err = ingest.New(ingest.Config{Log: n.journal, Now: with.clock.Now})
 	must(t, err)
 	configured, err := access.NewConfigured("tester", event.SecretOf(adminKey))
 	must(t, err)
@@ -135,8 +141,8 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 	t.Cleanup(sender.Close)
 	engine, err := actors.New(actors.Config{
 		Node: "n1", Journal: n.journal, Registry: n.registry, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(), Direct: true,
-		FactOwners: factOwners,
-		Breaker:    delivery.BreakerConfig{Threshold: 2, OpenFor: time.Hour, MaxOpenFor: time.Hour}, Retry: delivery.RetryPolicy{Waits: []time.Duration{time.Millisecond}},
+		FactOwners: with.factOwners, Now: with.clock.Now,
+		Breaker: delivery.BreakerConfig{Threshold: 2, OpenFor: time.Hour, MaxOpenFor: time.Hour}, Retry: delivery.RetryPolicy{Waits: []time.Duration{time.Millisecond}},
 	})
 	must(t, err)
 	engine.Start()
@@ -155,14 +161,14 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 		Portal: api.PortalConfig{Guests: sessions, Calendars: calendars{ended: &atomic.Int32{}}},
 		Keys:   n.keys, Answers: buckets["answers"], Publisher: n.ingest, Log: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
 		Registry: n.registry, Engine: engine, Actors: engine.Actors, Auditor: n, Node: "n1",
-		Weddings: engine.Weddings(), Contacts: engine.Contacts(),
+		Weddings: engine.Weddings(), Contacts: engine.Contacts(), Now: with.clock.Now,
 		Clients: func() channels.Clients { return clients },
 	}
 	for _, c := range change {
 		c(&cfg)
 	}
 	a := apitest.New(cfg)
-	n.admin = admin.New(admin.Config{API: a, Sessions: sessions, People: n.people, Node: "n1", Version: "1.2.3", Logger: zerolog.Nop()})
+	n.admin = admin.New(admin.Config{API: a, Sessions: sessions, People: n.people, Node: "n1", Version: "1.2.3", Clock: with.clock, Logger: zerolog.Nop()})
 	srv := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{a.Mount, n.admin.Mount, clients.Mount}, WebSocket: clients, Logger: zerolog.Nop()})
 	addr, err := srv.Start(t.Context())
 	must(t, err)

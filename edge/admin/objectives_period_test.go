@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 func TestObjectivesBetweenDates(t *testing.T) {
 	t.Parallel()
 	row := rowOf("x", 10, 10)
-	row.Previous = new(analytics.NewStanding(analytics.Tally{Total: 4, Delivered: 3, InTime: 3, Dead: 1}))
-	s := fakeAnalytics{asked: &analytics.DeliveryQuery{}, report: analytics.SLOReport{Rows: []analytics.SLORow{row}}}
+	row.Previous = new(model.NewStanding(model.Tally{Total: 4, Delivered: 3, InTime: 3, Dead: 1}))
+	s := fakeAnalytics{asked: &analytics.DeliveryQuery{}, report: model.SLOReport{Rows: []model.SLORow{row}}}
 	b := start(t, withAnalytics(s)).signedIn(t, adminKey)
 	b.get("/admin/slo?by=vendor&key=x&since=2025-06-14&until=2025-06-14&compare=true").shows(t,
 		"Previous period", ">75 %", ">90 %", "in this period", "by=wedding&amp;compare=true&amp;since=2025-06-14&amp;until=2025-06-14")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -19,7 +20,7 @@ import (
 // fakeAnalytics stands in for ClickHouse; loadtest/e2e has the real one.
 type fakeAnalytics struct {
 	api.Analytics
-	report analytics.SLOReport
+	report model.SLOReport
 	asked  *analytics.DeliveryQuery
 	err    error
 
@@ -31,14 +32,14 @@ func (fakeAnalytics) DeletedIntegrations(context.Context, map[string]string) (ma
 	return nil, nil
 }
 
-func (s fakeAnalytics) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, analytics.Cursor, error) {
+func (s fakeAnalytics) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, model.Cursor, error) {
 	*s.audited = q
 	return []analytics.AuditRow{
 		{Actor: "admin:a", Action: "integration.pause", Target: "phone", Outcome: "ok"},
 		{Actor: "key:b", Action: "mapping.put", Target: "map_1", Outcome: "mapping_invalid"},
 		{Actor: "key:b", Action: "mapping.delete", Target: "map_2", Outcome: "ok", Detail: "name: removed <b>\nwhen: removed x"},
 		{Actor: "key:b", Action: "session.begin", Outcome: "ok"},
-	}, analytics.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
+	}, model.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
 }
 
 func (s fakeAnalytics) Attempts(context.Context, string) ([]analytics.AttemptRow, error) {
@@ -53,57 +54,57 @@ func (fakeAnalytics) Messages(context.Context, string) ([]analytics.MessageRow, 
 	return nil, nil
 }
 
-func (s fakeAnalytics) SLO(_ context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
+func (s fakeAnalytics) SLO(_ context.Context, q analytics.SLOQuery) (model.SLOReport, error) {
 	r := s.report
 	r.By = q.By
 	return r, s.err
 }
 
 func (s fakeAnalytics) Series(_ context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error) {
-	t := analytics.Tally{Total: 4, Delivered: 3, InTime: 2, Dead: 1}
+	t := model.Tally{Total: 4, Delivered: 3, InTime: 2, Dead: 1}
 	return analytics.SLOSeries{By: q.By, Key: key, Points: []analytics.SLOPoint{
 		{At: q.Now.Add(-2 * time.Minute), Tally: t}, {At: q.Now.Add(-time.Minute), Excluded: 1}, {At: q.Now, Total: 1, Delivered: 1, InTime: 1},
 	}}, s.err
 }
 
-func (s fakeAnalytics) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error) {
+func (s fakeAnalytics) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, model.Cursor, error) {
 	*s.asked = q
 	return []analytics.DeliveryRow{{
 		ID: "dlv_1", Outcome: event.Dead, Reason: "http_422", EventType: "timeline.updated", Channel: "supplier:dashboard:42", Integration: "phone", WeddingID: "c1", FinishedAt: time.Now(), Latency: event.Duration(70 * time.Second),
-	}}, analytics.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
+	}}, model.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
 }
 
 // rowOf returns a group of 100 deliveries per window, with short failures in windows of up to five minutes and
 // recent failures in longer ones.
-func rowOf(key string, recent, short uint64) analytics.SLORow {
-	in := func(w time.Duration) analytics.Tally {
-		t := analytics.Tally{Total: 100, Delivered: 100 - recent, InTime: 100 - recent, Dead: recent}
+func rowOf(key string, recent, short uint64) model.SLORow {
+	in := func(w time.Duration) model.Tally {
+		t := model.Tally{Total: 100, Delivered: 100 - recent, InTime: 100 - recent, Dead: recent}
 		if w <= 5*time.Minute {
-			t = analytics.Tally{Total: 100, Delivered: 100 - short, InTime: 100 - short, Dead: short}
+			t = model.Tally{Total: 100, Delivered: 100 - short, InTime: 100 - short, Dead: short}
 		}
 		return t
 	}
-	row := analytics.SLORow{Key: key, Burn: analytics.NewBurns(in)}
-	stand := func(t analytics.Tally) analytics.Standing {
-		return analytics.Standing{
-			Tally: t, Success: analytics.NewSLI(analytics.ForSuccess, t), Latency: analytics.NewSLI(analytics.ForLatency, t),
+	row := model.SLORow{Key: key, Burn: model.NewBurns(in)}
+	stand := func(t model.Tally) model.Standing {
+		return model.Standing{
+			Tally: t, Success: model.NewSLI(model.ForSuccess, t), Latency: model.NewSLI(model.ForLatency, t),
 		}
 	}
 	row.Standing = stand(in(time.Hour))
-	for _, w := range analytics.SLOWindows() {
-		row.Windows = append(row.Windows, analytics.SLOWindow{Window: event.Duration(w), Standing: stand(in(w))})
+	for _, w := range model.SLOWindows() {
+		row.Windows = append(row.Windows, model.SLOWindow{Window: event.Duration(w), Standing: stand(in(w))})
 	}
 	return row
 }
 
 // burnt returns a group in which half of the deliveries failed in one window and none in the others.
-func burnt(window time.Duration) analytics.SLORow {
+func burnt(window time.Duration) model.SLORow {
 	row := rowOf("x", 0, 0)
-	row.Burn = analytics.NewBurns(func(w time.Duration) analytics.Tally {
+	row.Burn = model.NewBurns(func(w time.Duration) model.Tally {
 		if w == window {
-			return analytics.Tally{Total: 100, Delivered: 50, InTime: 50, Dead: 50}
+			return model.Tally{Total: 100, Delivered: 50, InTime: 50, Dead: 50}
 		}
-		return analytics.Tally{Total: 100, Delivered: 100, InTime: 100}
+		return model.Tally{Total: 100, Delivered: 100, InTime: 100}
 	})
 	return row
 }
@@ -115,9 +116,9 @@ func withAnalytics(s fakeAnalytics) func(*api.Config) {
 func TestObjectives(t *testing.T) {
 	t.Parallel()
 	asked := &analytics.DeliveryQuery{}
-	s := fakeAnalytics{asked: asked, report: analytics.SLOReport{Rows: []analytics.SLORow{rowOf("", 50, 50)}, Burnt: analytics.Burnt{
-		Vendors: []analytics.BurntBy{{Key: "whatsapp", Dead: 40, Share: 0.8}}, Reasons: []analytics.BurntBy{{Key: "http_422", Dead: 50, Share: 1}},
-		Weddings: []analytics.BurntBy{{Key: "", Dead: 30, Share: 0.6}, {Key: event.Erased, Dead: 20, Share: 0.4}},
+	s := fakeAnalytics{asked: asked, report: model.SLOReport{Rows: []model.SLORow{rowOf("", 50, 50)}, Burnt: model.Burnt{
+		Vendors: []model.BurntBy{{Key: "whatsapp", Dead: 40, Share: 0.8}}, Reasons: []model.BurntBy{{Key: "http_422", Dead: 50, Share: 1}},
+		Weddings: []model.BurntBy{{Key: "", Dead: 30, Share: 0.6}, {Key: event.Erased, Dead: 20, Share: 0.4}},
 	}}}
 	b := start(t, withAnalytics(s)).signedIn(t, adminKey)
 	page := b.get("/admin/slo?since=1h0m0s")
@@ -127,12 +128,12 @@ func TestObjectives(t *testing.T) {
 		t.Errorf("asked for %+v", asked)
 	}
 
-	var groups []analytics.SLORow
+	var groups []model.SLORow
 	for i := range 60 {
 		groups = append(groups, rowOf(fmt.Sprintf("vendor-%d", i), 0, 0))
 	}
 	groups = append(groups, rowOf("worst", 90, 90))
-	s.report = analytics.SLOReport{Rows: groups}
+	s.report = model.SLOReport{Rows: groups}
 	b = start(t, withAnalytics(s)).signedIn(t, adminKey)
 	list := b.get("/admin/slo?by=vendor")
 	list.shows(t, "the worst 50 of 61", "by=vendor&amp;key=worst")
@@ -170,9 +171,9 @@ type slowAnalytics struct {
 	release chan struct{}
 }
 
-func (s *slowAnalytics) SLO(ctx context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
+func (s *slowAnalytics) SLO(ctx context.Context, q analytics.SLOQuery) (model.SLOReport, error) {
 	s.asking.Add(1)
-	if q.By == analytics.ByVendor {
+	if q.By == model.ByVendor {
 		close(s.held)
 		<-s.release
 	}
@@ -207,15 +208,15 @@ func TestSlowQueryDoesNotBlockOtherQueries(t *testing.T) {
 func TestBurnRateExplanations(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		row  analytics.SLORow
+		row  model.SLORow
 		want string
 	}{
 		"over": {burnt(time.Hour), "has recovered"}, "begun": {burnt(5 * time.Minute), "has just risen"}, "none": {rowOf("x", 0, 0), "No failures."},
-		"slow": {rowOf("x", 1, 1), "Investigate during working hours"}, "idle": {analytics.SLORow{Key: "x", Windows: rowOf("x", 0, 0).Windows, Burn: analytics.NewBurns(func(time.Duration) analytics.Tally { return analytics.Tally{} })}, "No deliveries were due"},
+		"slow": {rowOf("x", 1, 1), "Investigate during working hours"}, "idle": {model.SLORow{Key: "x", Windows: rowOf("x", 0, 0).Windows, Burn: model.NewBurns(func(time.Duration) model.Tally { return model.Tally{} })}, "No deliveries were due"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := fakeAnalytics{asked: &analytics.DeliveryQuery{}, report: analytics.SLOReport{Rows: []analytics.SLORow{c.row}}}
+			s := fakeAnalytics{asked: &analytics.DeliveryQuery{}, report: model.SLOReport{Rows: []model.SLORow{c.row}}}
 			start(t, withAnalytics(s)).signedIn(t, adminKey).get("/admin/slo?by=vendor&key=x").shows(t, c.want)
 		})
 	}

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // upload posts the form of the import with a file.
@@ -67,6 +69,21 @@ func (s *season) finishImport(file string, form url.Values) response {
 	return imported
 }
 
+// awaitDetails waits until a number of a wedding's recipients have received a message.
+func (s *season) awaitDetails(id string, recipients int) {
+	s.t.Helper()
+	testkit.EventuallyEqual(s.t, "the details to arrive", recipients, func() (informed int) {
+		w, err := s.stored.Get(s.t.Context(), id)
+		must(s.t, err)
+		for _, row := range s.stored.Rows(w) {
+			if len(row.Delivered) > 0 {
+				informed++
+			}
+		}
+		return informed
+	})
+}
+
 func TestAnImportAsksWhomTheEditorAsks(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
@@ -77,6 +94,7 @@ func TestAnImportAsksWhomTheEditorAsks(t *testing.T) {
 	preview := func(file string) url.Values { return sentInputs(s.upload(file, nil)) }
 	first := file("Ida & Bo Meier", 85, "Rosa Blumen")
 	s.finishImport(first, preview(first))
+	s.awaitDetails("w1", 3) // a preview also lists whoever still lacks them
 	w, err := s.stored.Get(t.Context(), "w1")
 	must(t, err)
 	rows := map[string]string{}

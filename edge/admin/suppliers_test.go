@@ -137,6 +137,7 @@ func TestATeamIsListedWithItsOwnAddress(t *testing.T) {
 // Decoding an integration takes more than ten allocations, so their number shows whether a request decodes records that it does
 // not return. The test is not parallel, because it counts those of the whole process.
 func TestListsDecodeOnlyWhatTheyReturn(t *testing.T) { //nolint:paralleltest // see above
+	testkit.Variant(t)
 	const few, many = 150, 2000
 	s := startSeason(t)
 	s.book()

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // editorState is what the editor's script exchanges with the server.
@@ -44,7 +46,7 @@ func TestANewVenueClearsTheOldOnesDetails(t *testing.T) {
 		"stays":         {"Mill", "guestCount=40", "2 Weir Rd", ""},
 		"named-at-last": {"", "place=Mill", "2 Weir Rd", ""},
 	} {
-		facts := `"couple":"` + id + `","start":"2097-06-15","room":"Loft","address":"2 Weir Rd"`
+		facts := `"couple":"` + id + testkit.NextYear(`","start":"YYYY-06-15","room":"Loft","address":"2 Weir Rd"`)
 		if c.venue != "" {
 			facts += `,"place":"` + c.venue + `"`
 		}

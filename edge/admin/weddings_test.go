@@ -28,12 +28,12 @@ type season struct {
 
 func startSeason(t *testing.T) *season {
 	t.Helper()
-	return startSeasonWithOwners(t, nil)
+	return startSeasonWith(t, setup{})
 }
 
-func startSeasonWithOwners(t *testing.T, factOwners map[string]string) *season {
+func startSeasonWith(t *testing.T, with setup) *season {
 	t.Helper()
-	s := &season{node: startWithOwners(t, factOwners, func(c *api.Config) { c.Portal.Accounts = []string{"post"} }), t: t, day: time.Now().UTC().AddDate(0, 0, 3)}
+	s := &season{node: startWith(t, with, func(c *api.Config) { c.Portal.Accounts = []string{"post"} }), t: t, day: with.clock.Now().UTC().AddDate(0, 0, 3)}
 	mail, err := vendors.StartEmail(t.Context(), vendors.Config{})
 	must(t, err)
 	t.Cleanup(func() { must(t, mail.Close()) })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // key creates an API key through the API, and returns its text and id.
@@ -30,12 +31,12 @@ func as(text string) []string { return []string{"Authorization", "Bearer " + tex
 func TestKeysAreManaged(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	made := n.do(t, "POST", "/api/keys", `{"name":"alice","scopes":["integrations:read","keys:read"],"channels":["a:*"],"expiresAt":"2099-01-01T00:00:00Z"}`)
+	made := n.do(t, "POST", "/api/keys", testkit.NextYear(`{"name":"alice","scopes":["integrations:read","keys:read"],"channels":["a:*"],"expiresAt":"YYYY-06-01T00:00:00Z"}`))
 	k := into[struct {
 		access.Key
 		Text string `json:"key"`
 	}](t, made)
-	if made.status != 201 || !strings.HasPrefix(k.Text, "wsk_"+k.ID+"_") || k.CreatedBy != "admin:tester" || k.CreatedAt.IsZero() || k.ExpiresAt.Year() != 2099 {
+	if made.status != 201 || !strings.HasPrefix(k.Text, "wsk_"+k.ID+"_") || k.CreatedBy != "admin:tester" || k.CreatedAt.IsZero() || k.ExpiresAt.Format(time.DateOnly) != testkit.NextYear("YYYY-06-01") {
 		t.Errorf("made: %d %s", made.status, made.body)
 	}
 	for _, path := range []string{"/api/keys", "/api/keys/" + k.ID} {

@@ -14,12 +14,14 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/participants"
 	"github.com/wedsync/wedsync/edge/service/runsheets"
 	"github.com/wedsync/wedsync/edge/service/settings"
 	"github.com/wedsync/wedsync/edge/service/weddings"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // twoAgencies starts a node on which the agencies alpha and beta each have one resource of every kind. The supplier kim works
@@ -57,7 +59,7 @@ func twoAgencies(t *testing.T) (n *node, keys map[string]string, spare string) {
 			}))
 		}
 		n.numbers.summary = append(n.numbers.summary, analytics.IntegrationSummary{Integration: agency + "-crm"})
-		n.numbers.rows = append(n.numbers.rows, analytics.SLORow{Key: agency + "-crm"})
+		n.numbers.rows = append(n.numbers.rows, model.SLORow{Key: agency + "-crm"})
 	}
 	n.numbers.attempts = []analytics.AttemptRow{{DeliveryID: "dlv_alpha", Integration: "alpha-crm"}}
 	return n, keys, spare
@@ -217,7 +219,7 @@ func TestAnAgencysIDsOutlastTheProducts(t *testing.T) {
 	t.Parallel()
 	n, keys, _ := twoAgencies(t)
 	alpha := as(keys["alpha"])
-	n.patch(t, "42", `{"couple":"Her own","start":"2031-06-12"}`, alpha...)
+	n.patch(t, "42", testkit.NextYear(`{"couple":"Her own","start":"YYYY-06-12"}`), alpha...)
 	wantSupplier := func(path, want string) {
 		t.Helper()
 		if p := into[participants.Participant](t, n.do(t, "PUT", "/api/weddings/"+path, `{"name":"Flora"}`, alpha...)); p.Owner["supplierId"] != want {
@@ -226,7 +228,7 @@ func TestAnAgencysIDsOutlastTheProducts(t *testing.T) {
 	}
 	wantSupplier("42/participants/7", "agency.alpha.7")
 	into[wedding.View](t, n.do(t, "PUT", "/api/weddings/42/agency", `{"agency":"alpha"}`))
-	n.patch(t, "42", `{"couple":"The product's","start":"2031-07-12"}`)
+	n.patch(t, "42", testkit.NextYear(`{"couple":"The product's","start":"YYYY-07-12"}`))
 	n.join(t, "42", "7", `{"name":"Sam"}`)
 	wantSupplier("agency.alpha.42/participants/7", "agency.alpha.7")
 	wantSupplier("agency.alpha.42/participants/kim", "agency.alpha.kim")

@@ -78,6 +78,7 @@ func TestGoClient(t *testing.T) {
 // The client splits a long list into several requests, keeps the order and returns a result for each event.
 func TestGoClientSplitsLargeBatches(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t, nil)
 	events := make([]client.Event, 2100)
 	for i := range events {

@@ -2,14 +2,11 @@ package api_test
 
 import (
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -81,45 +78,5 @@ func TestRetryAfterWhileAnalyticsStarts(t *testing.T) {
 	n.numbers.missing = true
 	if a := n.do(t, "GET", "/api/deliveries", ""); a.status != 503 || a.header.Get("Retry-After") != "1" {
 		t.Errorf("%d %s", a.status, a.body)
-	}
-}
-
-func TestAMessageWaitsForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	var upgraded atomic.Bool
-	gate := upgrade.NewGate(func() []upgrade.Node {
-		if upgraded.Load() {
-			return nil
-		}
-		return []upgrade.Node{{Name: "elm", Level: upgrade.AfterA8549827}}
-	})
-	n := start(t, func(c *api.Config) {
-		log, _ := c.Log.(*journal.Journal)
-		config, err := log.KV(t.Context(), "config")
-		must(t, err)
-		secrets, err := log.KV(t.Context(), "secrets")
-		must(t, err)
-		key, err := registry.GenerateKey()
-		must(t, err)
-		sealer, err := registry.NewSealer(key)
-		must(t, err)
-		c.Registry, err = registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: config, Secrets: secrets}, Sealer: sealer, Upgrade: gate})
-		must(t, err)
-		t.Cleanup(c.Registry.Close)
-		c.EventTypes, err = eventtypes.Open(t.Context(), config, nil, zerolog.Nop())
-		must(t, err)
-		t.Cleanup(c.EventTypes.Close)
-	})
-	const path, worded = "/api/event-types/menu.chosen", `{"message":{"subject":"'Menu'"}}`
-	into[eventtypes.Type](t, n.do(t, "PUT", path, `{"title":"Menu chosen"}`))
-	if a := n.do(t, "PUT", path, worded); a.code(t) != problem.UpgradeUnfinished || !strings.Contains(a.body, "elm") {
-		t.Errorf("beside an older node: %s", a.body)
-	}
-	if kept := into[eventtypes.Type](t, n.do(t, "GET", path, "")); kept.Title != "Menu chosen" || kept.Message != nil {
-		t.Errorf("the refused request has changed the type: %+v", kept)
-	}
-	upgraded.Store(true)
-	if stored := into[eventtypes.Type](t, n.do(t, "PUT", path, worded)); stored.Message == nil {
-		t.Errorf("after the upgrade: %+v", stored)
 	}
 }

@@ -30,19 +30,19 @@ func (n *node) weddings(t *testing.T, query string, header ...string) string {
 func TestWeddingsAreListedByDateAndName(t *testing.T) {
 	t.Parallel()
 	n := start(t, withWeddings(t, false))
-	n.patch(t, "late", `{"couple":"Jörg Müller & Li","start":"2097-05-04T23:30:00-07:00"}`)
-	n.patch(t, "early", `{"couple":"Eva & Max","start":"2097-05-04T00:30:00+09:00"}`)
-	n.patch(t, "next", `{"couple":"Ann Muller & Bo","start":"2097-05-06"}`)
+	n.patch(t, "late", testkit.NextYear(`{"couple":"Jörg Müller & Li","start":"YYYY-05-04T23:30:00-07:00"}`))
+	n.patch(t, "early", testkit.NextYear(`{"couple":"Eva & Max","start":"YYYY-05-04T00:30:00+09:00"}`))
+	n.patch(t, "next", testkit.NextYear(`{"couple":"Ann Muller & Bo","start":"YYYY-05-06"}`))
 	n.patch(t, "open", `{"couple":"Kim & Lee"}`)
 	for query, want := range map[string]string{
-		"": "early late next open", "from=2097-05-04&to=2097-05-04": "early late", "from=2097-05-05": "next", "to=2097-05-03": "",
-		"name=MULLER": "late next", "name=li+jorg": "late", "name=m%C3%BCller&from=2097-05-06": "next",
+		"": "early late next open", testkit.NextYear("from=YYYY-05-04&to=YYYY-05-04"): "early late", testkit.NextYear("from=YYYY-05-05"): "next", testkit.NextYear("to=YYYY-05-03"): "",
+		"name=MULLER": "late next", "name=li+jorg": "late", testkit.NextYear("name=m%C3%BCller&from=YYYY-05-06"): "next",
 	} {
 		if got := n.weddings(t, query); got != want {
 			t.Errorf("%s: %q, want %q", query, got, want)
 		}
 	}
-	for _, query := range []string{"from=May", "to=2097-02-30", "from=2097-05-04&to=2097-05-03", "after=x", "limit=0"} {
+	for _, query := range []string{"from=May", testkit.NextYear("to=YYYY-02-30"), testkit.NextYear("from=YYYY-05-04&to=YYYY-05-03"), "after=x", "limit=0"} {
 		if a := n.do(t, "GET", "/api/weddings?"+query, ""); a.code(t) != problem.FieldInvalid {
 			t.Errorf("%s: %d %s", query, a.status, a.body)
 		}
@@ -91,7 +91,7 @@ func TestAWrongIndexEntryShowsNoStrangersWedding(t *testing.T) {
 func TestPrivateRecordsAreOnlyFoundByName(t *testing.T) {
 	t.Parallel()
 	n := start(t, withWeddings(t, false))
-	n.patch(t, "c1", `{"couple":"Eva & Max","start":"2097-05-04"}`)
+	n.patch(t, "c1", testkit.NextYear(`{"couple":"Eva & Max","start":"YYYY-05-04"}`))
 	key, _ := n.key(t, access.Key{
 		Name: "s9", Owner: map[string]string{"supplierId": "9"}, Channels: []string{"supplier:dashboard:9"}, Scopes: []access.Scope{access.ChannelsPublish, access.WeddingsRead},
 	})

@@ -32,6 +32,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
@@ -146,7 +147,7 @@ type engine struct {
 	waited   time.Duration
 
 	live []live.Query // the queries received
-	late map[analytics.Dimension]map[string]uint64
+	late map[model.Dimension]map[string]uint64
 	book *live.Book
 }
 
@@ -159,7 +160,7 @@ func (e *engine) Live(_ context.Context, q live.Query) (live.Report, []string) {
 }
 
 // Late returns the overdue deliveries that the test has set.
-func (e *engine) Late(_ context.Context, by analytics.Dimension) map[string]uint64 {
+func (e *engine) Late(_ context.Context, by model.Dimension) map[string]uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return maps.Clone(e.late[by])
@@ -323,7 +324,7 @@ type numbers struct {
 	since   time.Time
 
 	summary    []analytics.IntegrationSummary
-	rows       []analytics.SLORow
+	rows       []model.SLORow
 	audit      analytics.AuditQuery
 	deliveries analytics.DeliveryQuery
 	ends       []analytics.DeliveryRow
@@ -331,13 +332,13 @@ type numbers struct {
 	receipts   []analytics.ReceiptRow
 }
 
-func (s *numbers) SLO(_ context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
+func (s *numbers) SLO(_ context.Context, q analytics.SLOQuery) (model.SLOReport, error) {
 	s.query = q
-	rows := append([]analytics.SLORow{{Key: "slack", Total: 3, Delivered: 3}}, s.rows...)
+	rows := append([]model.SLORow{{Key: "slack", Total: 3, Delivered: 3}}, s.rows...)
 	if q.Among != nil {
-		rows = slices.DeleteFunc(rows, func(r analytics.SLORow) bool { return !slices.Contains(q.Among, r.Key) })
+		rows = slices.DeleteFunc(rows, func(r model.SLORow) bool { return !slices.Contains(q.Among, r.Key) })
 	}
-	return analytics.SLOReport{Source: "recorded", By: q.By, Since: q.Since, Now: q.Now, Rows: rows}, s.err
+	return model.SLOReport{Source: "recorded", By: q.By, Since: q.Since, Now: q.Now, Rows: rows}, s.err
 }
 
 func (s *numbers) Series(_ context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error) {
@@ -365,14 +366,14 @@ func (s *numbers) Summary(_ context.Context, since time.Time) ([]analytics.Integ
 	return s.summary, s.err
 }
 
-func (s *numbers) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, analytics.Cursor, error) {
+func (s *numbers) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, model.Cursor, error) {
 	s.audit = q
-	return []analytics.AuditRow{{Actor: "admin:x", Action: "a.b"}}, analytics.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
+	return []analytics.AuditRow{{Actor: "admin:x", Action: "a.b"}}, model.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
 }
 
-func (s *numbers) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error) {
+func (s *numbers) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, model.Cursor, error) {
 	s.deliveries = q
-	return append([]analytics.DeliveryRow{}, s.ends...), analytics.Cursor{}, s.err
+	return append([]analytics.DeliveryRow{}, s.ends...), model.Cursor{}, s.err
 }
 
 func (s *numbers) Attempts(context.Context, string) ([]analytics.AttemptRow, error) {
@@ -386,9 +387,9 @@ func (s *numbers) Receipts(context.Context, string) ([]analytics.ReceiptRow, err
 func (s *numbers) Messages(context.Context, string) ([]analytics.MessageRow, error) {
 	return nil, s.err
 }
-func (s *numbers) EraseAgency(context.Context, string) error                      { return s.err }
-func (s *numbers) RefreshWeddings(context.Context) error                          { return s.err }
-func (s *numbers) RecopyWeddings(context.Context, analytics.WeddingChanges) error { return s.err }
+func (s *numbers) EraseAgency(context.Context, string) error                  { return s.err }
+func (s *numbers) RefreshWeddings(context.Context) error                      { return s.err }
+func (s *numbers) RecopyWeddings(context.Context, model.WeddingChanges) error { return s.err }
 
 func must(tb testing.TB, err error) {
 	tb.Helper()

@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // Large events are split across several responses, each with the cursor of the next.
 func TestHistoryOfLargeEvents(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t, nil)
 	const small, large = 40, 70
 	for range small {

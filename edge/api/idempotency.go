@@ -92,7 +92,7 @@ func idempotencyParam() *huma.Param {
 // once calls h, unless the request was already processed. All of its log operations together wait no longer
 // than a single publish would.
 func (a *API) once(w http.ResponseWriter, r *http.Request, t attempt, h http.HandlerFunc) {
-	r = r.WithContext(journal.Patient(r.Context()))
+	r = r.WithContext(stream.Patient(r.Context()))
 	if err := a.onceOnly(w, r, t, h); err != nil {
 		problem.Write(w, r, op.ProblemOf(err))
 	}

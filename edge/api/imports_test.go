@@ -9,14 +9,15 @@ import (
 	"github.com/wedsync/wedsync/edge/importer"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/participants"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // importSupplier imports two weddings, of which the second, c2, has the supplier.
 func (n *node) importSupplier(t *testing.T, p participants.Participant) importer.ImportReport {
 	t.Helper()
 	file := "ID,Couple,Start,End,Time zone,Venue,Room,Guests,Capacity,Status,Role,Supplier,Supplier email,Supplier phone\n" +
-		"c1,Ann & Ben,2097-05-04,,,,,,,planned,,,,\n" +
-		"c2,Cat & Dan,2097-06-08,,,,,,,planned," + p.Role + "," + p.Name + ",,\n"
+		testkit.NextYear("c1,Ann & Ben,YYYY-05-04,,,,,,,planned,,,,\n") +
+		testkit.NextYear("c2,Cat & Dan,YYYY-06-08,,,,,,,planned,") + p.Role + "," + p.Name + ",,\n"
 	body, err := json.Marshal(importer.Import{File: []byte(file)})
 	must(t, err)
 	return into[importer.ImportReport](t, n.do(t, "POST", "/api/imports", string(body)))
@@ -25,7 +26,7 @@ func (n *node) importSupplier(t *testing.T, p participants.Participant) importer
 func TestAnImportRefusesTheSuppliersThatPutRefuses(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	n.patch(t, "c5", `{"start":"2097-05-04T14:00:00+02:00"}`)
+	n.patch(t, "c5", testkit.NextYear(`{"start":"YYYY-05-04T14:00:00+02:00"}`))
 	before := n.appended(t)
 	name, role := strings.Repeat("n", 200), strings.Repeat("r", 80)
 	for says, p := range map[string]participants.Participant{

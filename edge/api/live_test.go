@@ -11,8 +11,8 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -26,7 +26,7 @@ type liveAnswer struct {
 	Rows       []struct {
 		Key                                              string
 		Total, Delivered, Dead, InTime, Attempts, Failed uint64
-		Success, Latency                                 analytics.SLI
+		Success, Latency                                 model.SLI
 		P50, P95, P99                                    event.Duration
 		Minutes                                          []struct {
 			At    time.Time
@@ -51,8 +51,8 @@ func TestLiveOnlySLO(t *testing.T) {
 	}
 	now = now.Add(10 * time.Second)
 	n.numbers.missing = true
-	r := into[analytics.SLOReport](t, n.do(t, "GET", "/api/slo", ""))
-	if r.Source != analytics.Live || r.Why != "this node has no ClickHouse" || fmt.Sprint(r.Silent) != "[n3]" || now.Sub(r.Since) != 10*time.Second || len(r.Rows) != 1 || r.Rows[0].Dead != 1 ||
+	r := into[model.SLOReport](t, n.do(t, "GET", "/api/slo", ""))
+	if r.Source != model.Live || r.Why != "this node has no ClickHouse" || fmt.Sprint(r.Silent) != "[n3]" || now.Sub(r.Since) != 10*time.Second || len(r.Rows) != 1 || r.Rows[0].Dead != 1 ||
 		len(r.Rows[0].Windows) != 1 {
 		t.Errorf("without ClickHouse: %+v", r)
 	}
@@ -61,8 +61,8 @@ func TestLiveOnlySLO(t *testing.T) {
 		t.Errorf("by wedding: %d %s", a.status, a.body)
 	}
 	n.numbers.missing, n.numbers.err = false, errors.New("clickhouse://user:hunter2@host")
-	r = into[analytics.SLOReport](t, n.do(t, "GET", "/api/slo?by=vendor&since=5m", ""))
-	if r.Source != analytics.Live || r.Why != "ClickHouse did not respond" || len(r.Rows) != 1 || r.Rows[0].Key != "email" {
+	r = into[model.SLOReport](t, n.do(t, "GET", "/api/slo?by=vendor&since=5m", ""))
+	if r.Source != model.Live || r.Why != "ClickHouse did not respond" || len(r.Rows) != 1 || r.Rows[0].Key != "email" {
 		t.Errorf("while it fails: %+v", r)
 	}
 	logged := func(lines int, last string) {
@@ -79,7 +79,7 @@ func TestLiveOnlySLO(t *testing.T) {
 	n.do(t, "GET", "/api/slo", "")
 	logged(2, "recovered")
 	// Overdue pending deliveries count immediately, even if none has finished.
-	n.engine.late = map[analytics.Dimension]map[string]uint64{analytics.ByVendor: {"email": 3, "slack": 2}}
+	n.engine.late = map[model.Dimension]map[string]uint64{model.ByVendor: {"email": 3, "slack": 2}}
 	rates := map[string]float64{}
 	for _, row := range into[liveAnswer](t, n.do(t, "GET", "/api/live?by=vendor", "")).Rows {
 		rates[row.Key] = row.Latency.Rate

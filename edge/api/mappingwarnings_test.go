@@ -39,6 +39,22 @@ func TestMappingWarnings(t *testing.T) {
 	}
 }
 
+func TestMappingThatIntroducesNoWedding(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	into[integration](t, n.do(t, "PUT", "/api/integrations/petals",
+		`{"vendor":"webhook","category":"florist","settings":{"url":"https://crm.example.com/x"},"owner":{"supplierId":"rosa"}}`))
+	for types, warns := range map[string]bool{
+		`"wedding.cancelled","booking.confirmed"`: true, `"booking.confirmed","wedding.date_changed"`: false, `"form.submitted"`: false,
+	} {
+		body := `{"pattern":"supplier:dashboard:{supplierId}","types":[` + types + `],"targets":[{"category":"florist"}]}`
+		got := into[struct{ Problems []problem.Field }](t, n.do(t, "PUT", "/api/mappings/m", body)).Problems
+		if (len(got) > 0) != warns || warns && !strings.Contains(got[0].Reason, "introduce") {
+			t.Errorf("%s: %+v", types, got)
+		}
+	}
+}
+
 func TestMappingThatNeverFires(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)

@@ -17,6 +17,7 @@ import (
 func TestDocumentIsValid(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Variant(t)
 	testkit.Need(t, testkit.NodeJS)
 	n := start(t, nil)
 	text := n.do(t, "GET", "/api/openapi.json", "", "Authorization", "").body

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestEngine(t *testing.T) {
@@ -161,7 +162,7 @@ func TestAnalytics(t *testing.T) {
 	if a := n.do(t, "GET", "/api/summary?since=2026-06-01T00:00:00Z", ""); a.status != 200 || !strings.Contains(a.body, `"items":[]`) || n.numbers.since.Day() != 1 {
 		t.Errorf("%d %s", a.status, a.body)
 	}
-	for _, path := range []string{"slo?by=colour", "slo?since=noon", "slo?since=1,5d", "slo?since=999999d", "slo?since=2030-01-01T00:00:00Z", "summary?since=-5h"} {
+	for _, path := range []string{"slo?by=colour", "slo?since=noon", "slo?since=1,5d", "slo?since=999999d", testkit.NextYear("slo?since=YYYY-06-01T00:00:00Z"), "summary?since=-5h"} {
 		if a := n.do(t, "GET", "/api/"+path, ""); a.status != 422 || a.code(t) != problem.FieldInvalid {
 			t.Errorf("%s: %d %s", path, a.status, a.body)
 		}

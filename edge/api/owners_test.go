@@ -15,9 +15,11 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/service/runsheets"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // crossing describes how to test an operation across two owners, alpha and beta, who each have a key. Every
@@ -267,7 +269,7 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 		into[event.Mapping](t, n.do(t, "PUT", "/api/integrations/channel-config/"+owner+"-config",
 			fmt.Sprintf(`{"pattern":"supplier:dashboard:%s","targets":[{"integration":"%s-crm"}]}`, owner, owner)))
 		n.do(t, "POST", "/api/channels/supplier:dashboard:"+owner+"/publish", `{"type":"a.b","payload":{},"id":"`+owner+`"}`)
-		n.patch(t, owner+"-day", `{"couple":"Ada & `+owner+`","start":"2097-06-01"}`)
+		n.patch(t, owner+"-day", `{"couple":"Ada & `+owner+testkit.NextYear(`","start":"YYYY-06-01"}`))
 		n.join(t, owner+"-day", owner+"?notify=false", `{}`) // an introduction would add to the channel at any time
 		for _, item := range []string{"set-up", "pack-up"} {
 			into[runsheets.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+owner+"-day/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+owner+`"]}`))
@@ -282,7 +284,7 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 			dead++
 		}
 		n.numbers.summary = append(n.numbers.summary, analytics.IntegrationSummary{Integration: owner + "-crm"})
-		n.numbers.rows = append(n.numbers.rows, analytics.SLORow{Key: owner + "-crm"})
+		n.numbers.rows = append(n.numbers.rows, model.SLORow{Key: owner + "-crm"})
 		n.engine.book.Attempted("studiocloud", owner+"-crm", true)
 		n.engine.book.Ended(&event.DeliveryRecord{Vendor: "studiocloud", Integration: owner + "-crm", Result: &event.Result{Outcome: event.Dead}})
 	}
@@ -486,12 +488,12 @@ func ending(c crossing) int {
 func TestAnalyticsQueriesAreLimitedToTheOwner(t *testing.T) {
 	t.Parallel()
 	n, keys, _, _ := populated(t)
-	n.do(t, "GET", "/api/audit?actor=admin:x&action=a&target=t&outcome=ok&since=1h&until=2030-01-01T00:00:00Z&after=5.0.6.e&limit=7", "", as(keys["beta"])...)
+	n.do(t, "GET", testkit.NextYear("/api/audit?actor=admin:x&action=a&target=t&outcome=ok&since=1h&until=YYYY-06-01T00:00:00Z&after=5.0.6.e&limit=7"), "", as(keys["beta"])...)
 	q := n.numbers.audit
 	if !maps.Equal(q.Owner, map[string]string{"supplierId": "beta"}) {
 		t.Errorf("of beta's: %+v", q.Owner)
 	}
-	if q.Actor != "admin:x" || q.Action != "a" || q.Target != "t" || q.Outcome != "ok" || q.Limit != 7 || q.After.Seq != 6 || q.Until.Year() != 2030 || time.Since(q.Since) < time.Hour {
+	if q.Actor != "admin:x" || q.Action != "a" || q.Target != "t" || q.Outcome != "ok" || q.Limit != 7 || q.After.Seq != 6 || q.Until.Format(time.DateOnly) != testkit.NextYear("YYYY-06-01") || time.Since(q.Since) < time.Hour {
 		t.Errorf("asked %+v", q)
 	}
 	n.do(t, "GET", "/api/deliveries?channel=c&integration=i&eventId=e&weddingId=w&outcome=dead", "", as(keys["beta"])...)

@@ -23,7 +23,7 @@ import (
 func TestInvalidPatchesChangeNothing(t *testing.T) {
 	t.Parallel()
 	n := start(t, withWeddings(t, false))
-	n.patch(t, "c5", `{"start":"2097-05-04T14:00:00+02:00"}`)
+	n.patch(t, "c5", testkit.NextYear(`{"start":"YYYY-05-04T14:00:00+02:00"}`))
 	before := n.appended(t)
 	for _, c := range []struct{ id, body, ifMatch, says string }{
 		{"c5", `{"venue":"Barn"}`, "", "venue: is not a fact that can be changed; use any of couple, start"},
@@ -37,7 +37,7 @@ func TestInvalidPatchesChangeNothing(t *testing.T) {
 		{"c5", `{"guestCount":-1}`, "", "-1 must be a whole number"},
 		{"c5", `{"schedule":{}}`, "", "must be a list"},
 		{"c5", `{"start":"tomorrow"}`, "", `start: "tomorrow"`},
-		{"c5", `{"end":"2097-05-04T13:00:00+02:00"}`, "", "must be after the start"},
+		{"c5", testkit.NextYear(`{"end":"YYYY-05-04T13:00:00+02:00"}`), "", "must be after the start"},
 		{"c5", `{"timeZone":"Mars/Base"}`, "", "Europe/Berlin"},
 		{"c5", `{"status":"off"}`, "", `must be "planned", "cancelled" or "postponed"`},
 		{"c5", `{"room":"A","dryRun":"yes"}`, "", "must be true or false"},
@@ -173,9 +173,9 @@ func TestPatchesReachVendors(t *testing.T) {
 	}
 	due := map[string]int{}
 	for _, body := range []string{
-		`{"start":"2097-05-04T14:00:00+02:00","timeZone":"Europe/Rome"}`, `{"couple":"Ines & Tom"}`, `{"place":"Barn","room":"Loft"}`,
-		`{"end":"2097-05-04T23:00:00+02:00"}`, `{"guestCount":60}`, `{"capacity":90}`, `{"schedule":[{"time":"16:00","title":"Toasts"}]}`,
-		`{"start":"2097-05-11T14:00:00+02:00"}`, `{"status":"cancelled"}`, `{"status":"planned"}`,
+		testkit.NextYear(`{"start":"YYYY-05-04T14:00:00+02:00","timeZone":"Europe/Rome"}`), `{"couple":"Ines & Tom"}`, `{"place":"Barn","room":"Loft"}`,
+		testkit.NextYear(`{"end":"YYYY-05-04T23:00:00+02:00"}`), `{"guestCount":60}`, `{"capacity":90}`, `{"schedule":[{"time":"16:00","title":"Toasts"}]}`,
+		testkit.NextYear(`{"start":"YYYY-05-11T14:00:00+02:00"}`), `{"status":"cancelled"}`, `{"status":"planned"}`,
 	} {
 		sameMessage := func(a, b weddings.NotifiedRecipient) bool { return a.Integration == b.Integration && a.Type == b.Type }
 		for _, to := range slices.CompactFunc(n.patch(t, "c5?dryRun=true", body).Notified, sameMessage) {
@@ -202,7 +202,7 @@ func TestFactsBeforeTheStartReachVendorsWithIt(t *testing.T) {
 		n.connect(t, v, v.Name(), "couple:updates:*", nil)
 	}
 	n.patch(t, "c5", `{"couple":"Ines & Tom","place":"Barn"}`)
-	n.patch(t, "c5", `{"start":"2097-05-04T14:00:00+02:00"}`)
+	n.patch(t, "c5", testkit.NextYear(`{"start":"YYYY-05-04T14:00:00+02:00"}`))
 	for _, v := range usual {
 		testkit.EventuallyEqual(t, v.Name()+"'s deliveries", 1, func() int { return v.Counts().Distinct })
 	}
@@ -222,22 +222,22 @@ func TestDryRunsAndParticipantsRevealNoOtherSupplier(t *testing.T) {
 		t.Fatal(a.body)
 	}
 	for id, suppliers := range map[string][]string{"c1": {"s1", "s2", "s3"}, "c2": {"s1"}, "c3": {"s2"}, "c4": {"s1"}} {
-		n.patch(t, id, `{"couple":"Couple `+id+`","start":"2097-05-04T14:00:00+02:00"}`)
+		n.patch(t, id, `{"couple":"Couple `+id+testkit.NextYear(`","start":"YYYY-05-04T14:00:00+02:00"}`))
 		for _, s := range suppliers {
 			n.join(t, id, s+"?notify=false", `{}`) // an update would add to the log
 		}
 	}
 	n.patch(t, "c4", `{"status":"cancelled"}`)
-	n.patch(t, "c1", `{"start":"2097-04-06T14:00:00+02:00"}`)
+	n.patch(t, "c1", testkit.NextYear(`{"start":"YYYY-04-06T14:00:00+02:00"}`))
 	for _, s := range []string{"s1", "s2"} {
 		n.connect(t, crm, "crm-"+s, "supplier:dashboard:"+s, map[string]string{"supplierId": s})
 	}
-	const move = `{"start":"2097-05-04T16:00:00+02:00","dryRun":true}`
+	move := testkit.NextYear(`{"start":"YYYY-05-04T16:00:00+02:00","dryRun":true}`)
 	before := n.appended(t)
 	all := n.patch(t, "c1", move)
-	if got := fmt.Sprint(all.Notified, all.Unreached, all.Clashes); !all.DryRun || all.Start != "2097-05-04T16:00:00+02:00" || n.appended(t) != before ||
+	if got := fmt.Sprint(all.Notified, all.Unreached, all.Clashes); !all.DryRun || all.Start != testkit.NextYear("YYYY-05-04T16:00:00+02:00") || n.appended(t) != before ||
 		got != "[{s1 crm-s1  supplier:dashboard:s1 wedding.date_changed} {s2 crm-s2  supplier:dashboard:s2 wedding.date_changed}] [s3] "+
-			"[{s1 c2 Couple c2 2097-05-04T14:00:00+02:00 2097-05-04} {s2 c3 Couple c3 2097-05-04T14:00:00+02:00 2097-05-04}]" {
+			testkit.NextYear("[{s1 c2 Couple c2 YYYY-05-04T14:00:00+02:00 YYYY-05-04} {s2 c3 Couple c3 YYYY-05-04T14:00:00+02:00 YYYY-05-04}]") {
 		t.Errorf("the product's dry run: %s", got)
 	}
 	scopes := []access.Scope{access.WeddingsRead, access.WeddingsWrite, access.ChannelsRead}
@@ -250,7 +250,7 @@ func TestDryRunsAndParticipantsRevealNoOtherSupplier(t *testing.T) {
 		{supplier, "PATCH", "weddings/c1", `{"place":"Barn"}`, "supplier:dashboard:s1", "s2 s3"},
 		{supplier, "PATCH", "weddings/c9", `{"guestCount":70}`, problem.WeddingUnknown, ""},
 		{supplier, "GET", "weddings/c1/participants", "", `"id":"s1"`, "s2 s3"},
-		{supplier, "GET", "weddings?from=2097-05-04", "", `"id":"c2"`, `"c1" "c3"`},
+		{supplier, "GET", testkit.NextYear("weddings?from=YYYY-05-04"), "", `"id":"c2"`, `"c1" "c3"`},
 		{other, "GET", "weddings/c1", "", `"place":"Barn"`, "s1"},
 		{couple, "PATCH", "weddings/c1", move, `"clashes":[]`, `crm- "c2"`},
 		{couple, "GET", "weddings/c1/participants", "", `"id":"s3"`, ""},

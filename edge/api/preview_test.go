@@ -70,7 +70,7 @@ func TestPreviewOfAnEvent(t *testing.T) {
 	t.Parallel()
 	n := previewNode(t)
 	const payload = `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"<b>Old</b> Mill","guests":120}`
-	const want = `{"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill","special_requests":"for 42"}`
+	const want = `{"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill","special_requests":"for 42","status":"planned","wedding_id":"c1"}`
 	seq := n.publish(t, "supplier:dashboard:42", payload)
 	before := n.appended(t)
 	for _, body := range []string{

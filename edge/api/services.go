@@ -75,7 +75,7 @@ func (s *Services) addConfiguration(set *op.Set, c Config) {
 	s.Directory = directory.New(set, directory.Config{
 		Contacts: c.Contacts, Settings: s.Settings, Publisher: c.Publisher, Audit: s.Audit, OwnerChannels: ownerChannels,
 	})
-	s.Channels = channels.New(set, channels.Config{Log: c.Log, EventTypes: c.EventTypes, Clients: c.Clients, Audit: s.Audit, Upgrade: c.Registry.Upgrade()})
+	s.Channels = channels.New(set, channels.Config{Log: c.Log, EventTypes: c.EventTypes, Clients: c.Clients, Audit: s.Audit})
 	s.Mappings = mappings.New(set, mappings.Config{
 		Registry: c.Registry, Contacts: c.Contacts, EventTypes: c.EventTypes, Channels: s.Channels, Engine: c.Engine, Audit: s.Audit,
 	})

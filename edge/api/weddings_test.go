@@ -86,7 +86,7 @@ func published(w weddings.PatchedWedding) string {
 func TestPatchCreatesAndChangesAWedding(t *testing.T) {
 	t.Parallel()
 	n := start(t, withWeddings(t, false))
-	made := n.patch(t, "c5", `{"couple":"Zoë <b>Müller</b> & Kai","start":"2097-05-04T14:00:00+02:00","end":"2097-05-04T23:00:00+02:00"}`)
+	made := n.patch(t, "c5", testkit.NextYear(`{"couple":"Zoë <b>Müller</b> & Kai","start":"YYYY-05-04T14:00:00+02:00","end":"YYYY-05-04T23:00:00+02:00"}`))
 	if made.Version != 1 || made.Couple != "Zoë Müller & Kai" || published(made) != "timeline.updated couple:updates:c5" || made.Events[0].Seq == 0 {
 		t.Errorf("created %+v", made)
 	}
@@ -94,9 +94,9 @@ func TestPatchCreatesAndChangesAWedding(t *testing.T) {
 	if p := n.join(t, "c5", "8?notify=false", `{"role":"florist","name":"<i>Petals</i>"}`); p.Name != "Petals" || p.Owner["supplierId"] != "8" || !slices.Equal(p.Channels, []string{"supplier:dashboard:8"}) {
 		t.Errorf("the participant is %+v", p)
 	}
-	moved := n.patch(t, "c5", `{"start":"2097-05-11T14:00:00+02:00","guestCount":64}`, "If-Match", `"1"`)
-	if want := "guest_count.changed couple:updates:c5, guest_count.changed supplier:dashboard:8, wedding.date_changed couple:updates:c5, wedding.date_changed supplier:dashboard:8"; moved.Version != 2 ||
-		moved.End != "2097-05-11T23:00:00+02:00" || published(moved) != want {
+	moved := n.patch(t, "c5", testkit.NextYear(`{"start":"YYYY-05-11T14:00:00+02:00","guestCount":64}`), "If-Match", `"1"`)
+	if want := "wedding.date_changed couple:updates:c5, wedding.date_changed supplier:dashboard:8, guest_count.changed couple:updates:c5, guest_count.changed supplier:dashboard:8"; moved.Version != 2 ||
+		moved.End != testkit.NextYear("YYYY-05-11T23:00:00+02:00") || published(moved) != want {
 		t.Errorf("moved to %+v", moved)
 	}
 	got := n.do(t, "GET", "/api/weddings/c5", "")

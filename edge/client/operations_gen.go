@@ -1507,6 +1507,7 @@ type IntegrationSummary struct {
 type Intent struct {
 	Approved   bool              `json:"approved,omitzero"`
 	Aside      bool              `json:"aside,omitzero"`
+	Cause      *Cause            `json:"cause,omitzero"`
 	ChangedBy  string            `json:"changedBy,omitzero"`
 	Combine    bool              `json:"combine,omitzero"`
 	Confirm    *Audience         `json:"confirm,omitzero"`

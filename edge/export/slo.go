@@ -7,14 +7,14 @@ import (
 	"io"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // WriteSLO writes a row for each group of a report. It refuses a live report, which covers at most an hour of the
 // requested period, and a period that is still being rebuilt. In a comparison, each group has a second row for the previous period.
-func WriteSLO(ctx context.Context, out io.Writer, report *analytics.SLOReport) error {
-	if report.Source == analytics.Live {
+func WriteSLO(ctx context.Context, out io.Writer, report *model.SLOReport) error {
+	if report.Source == model.Live {
 		return fmt.Errorf("the report cannot be exported without ClickHouse: %s", report.Why)
 	}
 	if report.IncompleteBefore.After(cmp.Or(report.PreviousSince, report.Since)) {
@@ -22,7 +22,7 @@ func WriteSLO(ctx context.Context, out io.Writer, report *analytics.SLOReport) e
 			report.IncompleteBefore.UTC().Format(time.RFC3339))
 	}
 	type row struct {
-		*analytics.Standing
+		*model.Standing
 		key, name            string
 		since, until         time.Time
 		unreachable, dropped any // nil for the previous period
@@ -46,10 +46,10 @@ func WriteSLO(ctx context.Context, out io.Writer, report *analytics.SLOReport) e
 		{"recovered", func(r *row) any { return r.Recovered }},
 		{"late_pending", func(r *row) any { return r.Waiting }},
 		{"excluded", func(r *row) any { return r.Excluded }},
-		{"success_rate", func(r *row) any { return share(r.Success.Rate, r.Of(analytics.ForSuccess)) }},
-		{"success_budget_left", func(r *row) any { return share(r.Success.BudgetLeft, r.Of(analytics.ForSuccess)) }},
-		{"latency_rate", func(r *row) any { return share(r.Latency.Rate, r.Of(analytics.ForLatency)) }},
-		{"latency_budget_left", func(r *row) any { return share(r.Latency.BudgetLeft, r.Of(analytics.ForLatency)) }},
+		{"success_rate", func(r *row) any { return share(r.Success.Rate, r.Of(model.ForSuccess)) }},
+		{"success_budget_left", func(r *row) any { return share(r.Success.BudgetLeft, r.Of(model.ForSuccess)) }},
+		{"latency_rate", func(r *row) any { return share(r.Latency.Rate, r.Of(model.ForLatency)) }},
+		{"latency_budget_left", func(r *row) any { return share(r.Latency.BudgetLeft, r.Of(model.ForLatency)) }},
 		{"unreachable", func(r *row) any { return r.unreachable }},
 		{"dropped", func(r *row) any { return r.dropped }},
 		{"name", func(r *row) any { return r.name }},

@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -29,11 +29,11 @@ type Outcome struct {
 // it again with the same id completes it.
 //
 // Events on the same channel are stored in the given order. If the log has an AppendAll method like that of
-// [journal.Journal], concurrent broadcasts have the same order on all the channels that they share. If the log does
+// journal.Journal, concurrent broadcasts have the same order on all the channels that they share. If the log does
 // not confirm an event, the later events that are linked to it by shared channels are not attempted, so that a
 // retry preserves the order.
 func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
-	ctx = journal.Patient(ctx)
+	ctx = stream.Patient(ctx)
 	outcomes := make([]Outcome, len(all))
 	spans := make([]tracing.Span, len(all))
 	copies := make([]channelCopy, 0, len(all))

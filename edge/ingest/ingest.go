@@ -14,20 +14,19 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/tracing"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
-	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // Appender is the event log. Append returns once the event is durable, and does not retain the event or its
 // bytes. Implementations must be safe for concurrent use.
 type Appender interface {
-	Append(ctx context.Context, ev *event.Event) (journal.Appended, error)
+	Append(ctx context.Context, ev *event.Event) (stream.Ack, error)
 	// AppendAll gives concurrent calls the same order on all channels. On error, it returns the positions of the leading
 	// events that are durable.
-	AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error)
+	AppendAll(ctx context.Context, events []*event.Event) ([]stream.Ack, error)
 }
 
 // Config configures [New].
@@ -41,8 +40,6 @@ type Config struct {
 	// Check validates a payload against its event type. It is called for events from clients and the API. Optional.
 	Check func(eventType string, payload []byte) error
 	Guard Guard // optional
-	// Upgrade knows which releases the other nodes run. It is nil if there are none.
-	Upgrade *upgrade.Gate
 }
 
 // maxAhead limits the time by which "occurredAt" can be in the future; if exceeded: occurred_at_invalid.
@@ -218,9 +215,7 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	if rej != nil {
 		return accepted{}, rej
 	}
-	if in.cfg.Upgrade.Require(upgrade.After475938d1, "") == nil { // an older node would pass them to browsers
-		ev.Originals, ev.Publisher = s.originals, d.Publisher
-	}
+	ev.Originals, ev.Publisher = s.originals, d.Publisher
 	for _, id := range []string{s.wedding, s.couple} {
 		if ev.WeddingID == "" && plainID(id) {
 			ev.WeddingID = id
@@ -318,13 +313,13 @@ func appendFailed(ctx context.Context, ev *event.Event, err error) *Reject {
 		return rej(problem.LogUnavailable, overload.RetryAfter, overload.Error())
 	case errors.As(err, &full):
 		return rej(problem.LogFull, 30*time.Second, "the event log is full: "+full.Error())
-	case errors.Is(err, journal.ErrFull):
+	case errors.Is(err, stream.ErrFull):
 		return rej(problem.LogFull, 30*time.Second, "the event log is full")
-	case errors.Is(err, journal.ErrTooLarge):
+	case errors.Is(err, stream.ErrTooLarge):
 		return rej(problem.PayloadTooLarge, 0, "the event exceeds the log's size limit")
-	case errors.Is(err, journal.ErrClosed):
+	case errors.Is(err, stream.ErrClosed):
 		return rej(problem.ShuttingDown, 5*time.Second, "the node is shutting down; publish again with the id "+ev.ID)
-	case errors.Is(err, journal.ErrUnavailable), ctx.Err() != nil:
+	case errors.Is(err, stream.ErrUnavailable), ctx.Err() != nil:
 		return rej(problem.LogUnavailable, time.Second,
 			"the event log did not confirm in time; it is safe to publish again with the id "+ev.ID)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const (
@@ -130,7 +130,7 @@ func nextAppend(group []channelCopy) (events []*event.Event, size int) {
 }
 
 // appendAll is like [Appender.AppendAll], but uses the cheaper Append for a single event.
-func (in *Ingest) appendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+func (in *Ingest) appendAll(ctx context.Context, events []*event.Event) ([]stream.Ack, error) {
 	if len(events) > 1 {
 		return in.cfg.Log.AppendAll(ctx, events)
 	}
@@ -138,5 +138,5 @@ func (in *Ingest) appendAll(ctx context.Context, events []*event.Event) ([]journ
 	if err != nil {
 		return nil, err
 	}
-	return []journal.Appended{at}, nil
+	return []stream.Ack{at}, nil
 }

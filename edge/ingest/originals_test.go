@@ -5,15 +5,14 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-func prepareVerbatim(t *testing.T, gate *upgrade.Gate, payload string) *event.Event {
+func prepareVerbatim(t *testing.T, payload string) *event.Event {
 	t.Helper()
 	d := draft(payload)
 	d.Verbatim = true
-	ev, err := newIngest(t, ingest.Config{Log: &memoryLog{}, Upgrade: gate}).Prepare(d)
+	ev, err := newIngest(t, ingest.Config{Log: &memoryLog{}}).Prepare(d)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +27,7 @@ func TestOriginalsRestoreThePayload(t *testing.T) {
 		`{"a":"<br>","b":1.50,"c":{"d":["e","<p>f</p>"],"g":2},"h":[]}`:           2,
 		`{"<i>a</i>":"\ud800","schedule":[{"title":"<b>Vows</b>"}],"b":"\u0000"}`: 3,
 	} {
-		stored, err := event.Encode(prepareVerbatim(t, nil, payload))
+		stored, err := event.Encode(prepareVerbatim(t, payload))
 		var ev, public event.Event
 		if err != nil || event.Decode(stored, &ev) != nil || event.Decode(event.Public(stored), &public) != nil {
 			t.Fatalf("%s is stored as %s: %v", payload, stored, err)
@@ -44,17 +43,9 @@ func TestOriginalsRestoreThePayload(t *testing.T) {
 
 func TestOriginalsDoNotUndoAnAmendment(t *testing.T) {
 	t.Parallel()
-	ev := prepareVerbatim(t, nil, `{"venue":"<b>Barn</b>","room":"<b>Loft</b>","notes":"<b>Hi</b>"}`)
+	ev := prepareVerbatim(t, `{"venue":"<b>Barn</b>","room":"<b>Loft</b>","notes":"<b>Hi</b>"}`)
 	const want = `{"notes":"<b>Hi</b>","venue":"Tent"}`
 	if got := ev.Originals.Restore([]byte(`{"notes":"Hi","venue":"Tent"}`)); string(got) != want {
 		t.Errorf("got %s, want %s", got, want)
-	}
-}
-
-func TestNoOriginalsBesideAnOlderNode(t *testing.T) {
-	t.Parallel()
-	gate := upgrade.NewGate(func() []upgrade.Node { return []upgrade.Node{{Name: "edge", Level: upgrade.AfterA8549827}} })
-	if ev := prepareVerbatim(t, gate, `{"a":"<b>c</b>"}`); ev.Originals != nil || string(ev.Payload) != `{"a":"c"}` {
-		t.Errorf("got %+v", ev)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -84,12 +84,12 @@ type Paging struct {
 }
 
 // Page parses the time range, the cursor and the limit.
-func (in Paging) Page(now time.Time) (p analytics.Page, err error) {
+func (in Paging) Page(now time.Time) (p model.Page, err error) {
 	p.Limit = in.Limit
 	if p.Since, p.Until, err = period.Parse(in.Since, in.Until, now); err != nil {
 		return p, err
 	}
-	if p.After, err = analytics.ParseCursor(in.After); err != nil {
+	if p.After, err = model.ParseCursor(in.After); err != nil {
 		return p, problem.New(problem.FieldInvalid, "after: %v", err)
 	}
 	return p, nil

@@ -13,8 +13,9 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -63,21 +64,21 @@ func ProblemOf(err error) *problem.Problem {
 		return problem.New(problem.EngineUnavailable, "no reachable node owns the integration right now; try again").After(time.Second).Because(err)
 	case errors.Is(err, registry.ErrChanged), errors.Is(err, facts.ErrChanged):
 		return problem.New(problem.PreconditionFailed, "another request has just changed this resource; fetch it again and retry").Because(err)
-	case errors.Is(err, registry.ErrConflict), errors.Is(err, journal.ErrConflict):
+	case errors.Is(err, registry.ErrConflict), errors.Is(err, stream.ErrConflict):
 		return problem.New(problem.Conflict, "another request changed this resource; fetch it again and retry").Because(err)
 	case errors.Is(err, registry.ErrSeal):
 		return problem.New(problem.SecretsUnreadable, "this node's master key cannot decrypt the stored secrets; start the node with the key that encrypted them, or delete the integration").Because(err)
-	case errors.Is(err, registry.ErrClosed), errors.Is(err, access.ErrClosed), errors.Is(err, journal.ErrClosed):
+	case errors.Is(err, registry.ErrClosed), errors.Is(err, access.ErrClosed), errors.Is(err, stream.ErrClosed):
 		return problem.New(problem.ShuttingDown, "the node is shutting down").After(5 * time.Second).Because(err)
 	case errors.As(err, &full):
 		return problem.New(problem.LogFull, "the log is full: %v", full).After(30 * time.Second).Because(err)
-	case errors.Is(err, journal.ErrFull):
+	case errors.Is(err, stream.ErrFull):
 		return problem.New(problem.LogFull, "the log is full").After(30 * time.Second).Because(err)
-	case errors.Is(err, journal.ErrDamaged):
+	case errors.Is(err, logerr.ErrDamaged):
 		return problem.New(problem.LogUnavailable, "%v", err).After(30 * time.Second).Because(err)
 	case errors.Is(err, keeper.ErrOutcomeUnknown):
 		return problem.New(problem.LogUnavailable, "the change was interrupted, and may or may not have been saved; check the wedding before you try again").After(time.Second).Because(err)
-	case errors.Is(err, journal.ErrUnavailable), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+	case errors.Is(err, stream.ErrUnavailable), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return problem.New(problem.LogUnavailable, "the log did not respond in time; the operation may still have succeeded").After(time.Second).Because(err)
 	}
 	return problem.Of(err)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
@@ -119,7 +119,7 @@ func (s *session) recallAdmitted(ctx context.Context) error {
 		return nil
 	}
 	stored, err := s.cfg.Receipts.Get(ctx, admittedKey)
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+	if err != nil && !errors.Is(err, stream.ErrNotFound) {
 		return err
 	}
 	_ = json.Unmarshal(stored.Data, &s.tally.admitted) // a missing receipt has none

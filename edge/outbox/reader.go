@@ -17,16 +17,16 @@ import (
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
 	"github.com/wedsync/wedsync/actors/planning/weddings"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
-// Log reads the stored events. [*journal.Journal] implements it.
+// Log reads the stored events. *journal.Journal implements it.
 type Log interface {
 	Bounds(ctx context.Context) (first, last uint64, err error)
-	History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
+	History(ctx context.Context, channel string, after uint64, limit int) ([]eventlog.Entry, error)
 }
 
 // Config configures [New].

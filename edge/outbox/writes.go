@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event/priority"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/outbox/mirror"
 )
 
@@ -142,7 +142,7 @@ func (s *session) writeOnce(ctx context.Context, c change) (done results, _ erro
 	rows := c.rows
 	key := receiptKey(rows)
 	receipt, err := s.cfg.Receipts.Get(ctx, key)
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+	if err != nil && !errors.Is(err, stream.ErrNotFound) {
 		return done, err
 	}
 	var open []row

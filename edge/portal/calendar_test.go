@@ -58,9 +58,9 @@ func TestEmptyCalendarIsValidAndHasThePublicURL(t *testing.T) {
 func TestCalendarFeedTracksWeddingChanges(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.state(t, nil, "supplier:dashboard:42", "booking.confirmed", `{"coupleId":"c1","coupleName":"Amélie & Jonas; \"the ones\", née Dupont-Müller von Hohenstein","venue":"Château de Vaux, Orangerie","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
-	n.state(t, nil, "supplier:dashboard:42", "timeline.updated", `{"coupleId":7,"coupleName":"Ada & Bo","weddingDate":"2027-07-03"}`)
-	n.state(t, nil, "supplier:dashboard:77", "timeline.updated", `{"coupleId":"c9","coupleName":"Others","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
+	n.state(t, nil, "supplier:dashboard:42", "booking.confirmed", testkit.NextYear(`{"coupleId":"c1","coupleName":"Amélie & Jonas; \"the ones\", née Dupont-Müller von Hohenstein","venue":"Château de Vaux, Orangerie","ceremonyTime":"YYYY-06-12T16:00:00+02:00"}`))
+	n.state(t, nil, "supplier:dashboard:42", "timeline.updated", testkit.NextYear(`{"coupleId":7,"coupleName":"Ada & Bo","weddingDate":"YYYY-07-03"}`))
+	n.state(t, nil, "supplier:dashboard:77", "timeline.updated", testkit.NextYear(`{"coupleId":"c9","coupleName":"Others","ceremonyTime":"YYYY-06-12T16:00:00+02:00"}`))
 	alice, program := n.visitor(t, "42", `,"name":"Planner"`), n.browser(t)
 	page := alice.get("/portal/calendar")
 	page.shows(t, "Ada &amp; Bo", "Château de Vaux, Orangerie", "webcal://")
@@ -70,19 +70,19 @@ func TestCalendarFeedTracksWeddingChanges(t *testing.T) {
 	if len(all) != 2 || all[long] == nil || all["Ada & Bo"] == nil {
 		t.Fatalf("it has %v", all)
 	}
-	if at := all[long].GetProperty(ics.ComponentPropertyDtStart).Value; at != "20270612T140000Z" {
+	if at := all[long].GetProperty(ics.ComponentPropertyDtStart).Value; at != testkit.NextYear("YYYY0612T140000Z") {
 		t.Errorf("it begins %s", at)
 	}
-	if at := all["Ada & Bo"].GetProperty(ics.ComponentPropertyDtStart).Value; at != "20270703" {
+	if at := all["Ada & Bo"].GetProperty(ics.ComponentPropertyDtStart).Value; at != testkit.NextYear("YYYY0703") {
 		t.Errorf("the day is %s", at)
 	}
 	id, sequence := all[long].Id(), all[long].GetProperty(ics.ComponentPropertySequence).Value
 
-	n.state(t, nil, "supplier:dashboard:42", "wedding.date_changed", `{"coupleId":"c1","ceremonyTime":"2027-09-04T15:30:00+02:00","endTime":"2027-09-04T23:00:00+02:00"}`)
+	n.state(t, nil, "supplier:dashboard:42", "wedding.date_changed", testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-09-04T15:30:00+02:00","endTime":"YYYY-09-04T23:00:00+02:00"}`))
 	n.state(t, nil, "supplier:dashboard:42", "wedding.cancelled", `{"coupleId":7}`)
 	all = program.followed(address)
 	moved := all[long]
-	if moved.Id() != id || moved.GetProperty(ics.ComponentPropertySequence).Value <= sequence || moved.GetProperty(ics.ComponentPropertyDtEnd).Value != "20270904T210000Z" {
+	if moved.Id() != id || moved.GetProperty(ics.ComponentPropertySequence).Value <= sequence || moved.GetProperty(ics.ComponentPropertyDtEnd).Value != testkit.NextYear("YYYY0904T210000Z") {
 		t.Errorf("moved: %+v", moved)
 	}
 	if gone := all["Cancelled: Ada & Bo"]; gone == nil || gone.GetProperty(ics.ComponentPropertyStatus).Value != "CANCELLED" {
@@ -150,12 +150,12 @@ func TestCalendarIgnoresLateEventsAndOtherBookings(t *testing.T) {
 	n := start(t)
 	const band, florist, own = "supplier:dashboard:31", "supplier:dashboard:32", "couple:updates:k7"
 	for _, channel := range []string{own, band, florist} {
-		n.state(t, nil, channel, "booking.confirmed", `{"coupleId":"k7","coupleName":"Uma & Teo","ceremonyTime":"2027-05-08T14:00:00Z"}`)
+		n.state(t, nil, channel, "booking.confirmed", testkit.NextYear(`{"coupleId":"k7","coupleName":"Uma & Teo","ceremonyTime":"YYYY-05-08T14:00:00Z"}`))
 	}
 	couple, musician, seller := n.coupleVisitor(t, "k7"), n.visitor(t, "31", ""), n.visitor(t, "32", "")
 	earlier := time.Now().Add(-time.Hour)
-	n.stateAt(t, earlier, nil, band, "timeline.updated", `{"coupleId":"k7","ceremonyTime":"2027-05-08T09:00:00Z"}`)
-	if got := musician.entry(musician.feed(), "Uma & Teo", ics.ComponentPropertyDtStart); got != "20270508T140000Z" {
+	n.stateAt(t, earlier, nil, band, "timeline.updated", testkit.NextYear(`{"coupleId":"k7","ceremonyTime":"YYYY-05-08T09:00:00Z"}`))
+	if got := musician.entry(musician.feed(), "Uma & Teo", ics.ComponentPropertyDtStart); got != testkit.NextYear("YYYY0508T140000Z") {
 		t.Errorf("after a late event, it begins %s", got)
 	}
 
@@ -165,7 +165,7 @@ func TestCalendarIgnoresLateEventsAndOtherBookings(t *testing.T) {
 	seller.lists(seller.feed(), "Uma & Teo")
 
 	n.state(t, nil, own, "wedding.cancelled", `{"coupleId":"k7"}`)
-	n.stateAt(t, earlier, nil, florist, "wedding.date_changed", `{"coupleId":"k7","ceremonyTime":"2027-05-09T09:00:00Z"}`)
+	n.stateAt(t, earlier, nil, florist, "wedding.date_changed", testkit.NextYear(`{"coupleId":"k7","ceremonyTime":"YYYY-05-09T09:00:00Z"}`))
 	couple.lists(couple.feed(), "Cancelled: Uma & Teo")
 	seller.lists(seller.feed(), "Cancelled: Uma & Teo")
 }
@@ -175,9 +175,9 @@ func TestCalendarShowsStrangerOnlyWhatSheStated(t *testing.T) {
 	n := start(t)
 	const hers = "supplier:dashboard:33"
 	owner := facts.Owner{"supplierId": "33"}
-	n.state(t, nil, "couple:updates:k8", "timeline.updated", `{"coupleId":"k8","coupleName":"Secret","venue":"Hidden","ceremonyTime":"2027-05-08T14:00:00Z"}`)
+	n.state(t, nil, "couple:updates:k8", "timeline.updated", testkit.NextYear(`{"coupleId":"k8","coupleName":"Secret","venue":"Hidden","ceremonyTime":"YYYY-05-08T14:00:00Z"}`))
 	n.state(t, nil, "supplier:dashboard:34", "timeline.updated", `{"coupleId":"k8"}`)
-	n.state(t, owner, hers, "timeline.updated", `{"coupleId":"k8","coupleName":"Guess","weddingDate":"2027-01-09"}`)
+	n.state(t, owner, hers, "timeline.updated", testkit.NextYear(`{"coupleId":"k8","coupleName":"Guess","weddingDate":"YYYY-04-09"}`))
 	stranger := n.visitor(t, "33", channels("supplier:dashboard:34"))
 	feed := stranger.feed()
 	stranger.lists(feed, "Guess")

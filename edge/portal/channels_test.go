@@ -46,7 +46,7 @@ func (n *node) admin(t *testing.T, method, path, body string) string {
 // wedding publishes a wedding's name and date. ids holds the payload's ID fields.
 func (n *node) wedding(t *testing.T, channel, ids, name string) {
 	t.Helper()
-	payload := fmt.Sprintf(`{%s,"coupleName":%q,"weddingDate":"2027-08-21"}`, ids, name)
+	payload := fmt.Sprintf(testkit.NextYear(`{%s,"coupleName":%q,"weddingDate":"YYYY-08-21"}`), ids, name)
 	n.state(t, nil, channel, "timeline.updated", payload)
 }
 

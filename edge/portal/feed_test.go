@@ -61,10 +61,13 @@ func TestFeedCoversHerOwnHours(t *testing.T) {
 	n := start(t)
 	const hers = "supplier:dashboard:51"
 	for _, channel := range []string{hers, "supplier:dashboard:52"} {
-		n.state(t, nil, channel, "timeline.updated", `{"coupleId":"k5","coupleName":"Uma & Teo","venue":"Mill","ceremonyTime":"2027-05-08T16:30:00+02:00",
-			"schedule":[{"time":"15:30","title":"Ceremony"}]}`)
+		n.state(t, nil, channel, "timeline.updated", testkit.NextYear(`{"coupleId":"k5","coupleName":"Uma & Teo","venue":"Mill","ceremonyTime":"YYYY-05-08T16:30:00+02:00",
+			"schedule":[{"time":"15:30","title":"Ceremony"}]}`))
 	}
-	const whole, saturday, friday = "20270508T143000Z 20270508T153000Z Mill", "20270508T070000Z 20270508T153000Z Mill", "20270507T080000Z 20270507T090000Z Town hall (Mill)"
+	whole := testkit.NextYear("YYYY0508T143000Z YYYY0508T153000Z Mill")
+	day, eve := testkit.NextYear("YYYY0508T070000Z YYYY0508T153000Z Mill"), testkit.NextYear("YYYY0507T080000Z YYYY0507T090000Z Town hall (Mill)")
+	eveDate, err := time.Parse("20060102", eve[:8])
+	must(t, err)
 	florist, band := n.visitor(t, "51", ""), n.visitor(t, "52", "")
 	feed := florist.feed()
 	before := florist.hours(feed, whole)[0]
@@ -73,11 +76,11 @@ func TestFeedCoversHerOwnHours(t *testing.T) {
 		"set-up":   {Title: "Set-up", Time: "09:00", Duration: 120, Note: "North\r\ngate", Participants: []string{"51"}},
 		"registry": {Title: "Bouquet", Time: "10:00", Day: -1, Place: "Town hall", Participants: []string{"51"}},
 	})
-	entries := florist.hours(feed, saturday, friday)
+	entries := florist.hours(feed, day, eve)
 	if entries[0].Id() != before.Id() || entries[1].Id() == before.Id() || entries[0].GetProperty("SEQUENCE").Value <= before.GetProperty("SEQUENCE").Value {
 		t.Errorf("the entry %v became %v and %v", before, entries[0], entries[1])
 	}
-	if got, want := entries[0].GetProperty("DESCRIPTION").Value, "Friday 7 May, 10:00 Bouquet, Town hall\n09:00–11:00 Set-up – North gate\n16:30 Ceremony"; got != want {
+	if got, want := entries[0].GetProperty("DESCRIPTION").Value, eveDate.Weekday().String()+" 7 May, 10:00 Bouquet, Town hall\n09:00–11:00 Set-up – North gate\n16:30 Ceremony"; got != want {
 		t.Errorf("the description is %q, want %q", got, want)
 	}
 	if other := band.hours(band.feed(), whole)[0]; other.GetProperty("DESCRIPTION") != nil {
@@ -85,25 +88,25 @@ func TestFeedCoversHerOwnHours(t *testing.T) {
 	}
 
 	n.editItems(t, "k5", map[string]*runsheet.Item{"set-up": nil})
-	florist.hours(feed, whole, friday) // the ceremony is still for everybody
+	florist.hours(feed, whole, eve) // the ceremony is still for everybody
 	n.editItems(t, "k5", map[string]*runsheet.Item{facts.Ceremony: {Title: "Ceremony", Participants: []string{"52"}}})
-	if only := florist.hours(feed, friday)[0]; only.Id() != before.Id() {
+	if only := florist.hours(feed, eve)[0]; only.Id() != before.Id() {
 		t.Errorf("her only entry has the UID %s, want %s", only.Id(), before.Id())
 	}
 	n.editItems(t, "k5", map[string]*runsheet.Item{"set-up": {Title: "Set-up", Time: "09:00", Duration: 120, Participants: []string{"51"}}})
 	n.state(t, nil, hers, "wedding.cancelled", `{"coupleId":"k5"}`)
-	florist.hours(feed, "20270508T070000Z 20270508T090000Z Mill CANCELLED", friday+" CANCELLED")
+	florist.hours(feed, testkit.NextYear("YYYY0508T070000Z YYYY0508T090000Z Mill CANCELLED"), eve+" CANCELLED")
 }
 
 func TestADamagedWeddingFailsOnlyItsSuppliersFeed(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	for _, supplier := range []string{"51", "52"} {
-		n.state(t, nil, "supplier:dashboard:"+supplier, "timeline.updated", `{"coupleId":"k5","coupleName":"Uma & Teo","ceremonyTime":"2091-05-08T16:30:00Z"}`)
+		n.state(t, nil, "supplier:dashboard:"+supplier, "timeline.updated", testkit.NextYear(`{"coupleId":"k5","coupleName":"Uma & Teo","ceremonyTime":"YYYY-05-08T16:30:00Z"}`))
 	}
 	_, err := n.journal.Weddings().Save(t.Context(), "k6", []byte("{"), 0)
 	must(t, err)
-	must(t, n.journal.Weddings().SaveEntry(t.Context(), "k6", []byte(`{"start":"2091-05-09","owners":["supplierId=51"]}`)))
+	must(t, n.journal.Weddings().SaveEntry(t.Context(), "k6", []byte(testkit.NextYear(`{"start":"YYYY-05-09","owners":["supplierId=51"]}`))))
 
 	florist, band := n.visitor(t, "51", ""), n.visitor(t, "52", "")
 	florist.get("/portal/calendar").shows(t, "Uma")
@@ -116,7 +119,7 @@ func TestADamagedWeddingFailsOnlyItsSuppliersFeed(t *testing.T) {
 func TestFeedCoversAllDaysOfAWedding(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.state(t, nil, "supplier:dashboard:51", "timeline.updated", `{"coupleId":"k5","coupleName":"Uma & Teo","ceremonyTime":"2027-06-12","endTime":"2027-06-14"}`)
+	n.state(t, nil, "supplier:dashboard:51", "timeline.updated", testkit.NextYear(`{"coupleId":"k5","coupleName":"Uma & Teo","ceremonyTime":"YYYY-06-12","endTime":"YYYY-06-14"}`))
 	florist := n.visitor(t, "51", "")
-	florist.hours(florist.feed(), "20270612 20270615")
+	florist.hours(florist.feed(), testkit.NextYear("YYYY0612 YYYY0615"))
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
@@ -87,8 +88,8 @@ type recorded struct {
 	rows []analytics.DeliveryRow
 }
 
-func (r recorded) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error) {
-	return slices.DeleteFunc(slices.Clone(r.rows), func(row analytics.DeliveryRow) bool { return q.ID != "" && row.ID != q.ID }), analytics.Cursor{}, nil
+func (r recorded) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, model.Cursor, error) {
+	return slices.DeleteFunc(slices.Clone(r.rows), func(row analytics.DeliveryRow) bool { return q.ID != "" && row.ID != q.ID }), model.Cursor{}, nil
 }
 
 func (recorded) Attempts(context.Context, string) ([]analytics.AttemptRow, error) { return nil, nil }

@@ -47,7 +47,7 @@ func (n *node) oldCalendar(t *testing.T, variable, owner string, entries ...stri
 
 // oldEntry returns a stored entry. more holds further fields, each preceded by a comma.
 func oldEntry(id, couple, more string) string {
-	return fmt.Sprintf(`%q:{"couple":%q,"start":"2027-05-01T12:00:00Z","changed":"2026-12-01T00:00:00Z","sequence":3%s}`, id, couple, more)
+	return fmt.Sprintf(testkit.NextYear(`%q:{"couple":%q,"start":"YYYY-05-01T12:00:00Z","changed":"2026-12-01T00:00:00Z","sequence":3%s}`), id, couple, more)
 }
 
 // migrate imports the calendars, as the migration does, and reports whether they still have old entries.
@@ -76,13 +76,13 @@ func TestUpgradeImportsCouplesCalendar(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.stateAt(t, time.Now().AddDate(-3, 0, 0), nil, "couple:updates:k1", "timeline.updated", `{"coupleName":"Retained"}`)
-	own := oldEntry("k1", "Stored", `,"end":"2027-05-01T20:00:00Z","venue":"Barn","channels":["couple:updates:k1"]`)
+	own := oldEntry("k1", "Stored", testkit.NextYear(`,"end":"YYYY-05-01T20:00:00Z","venue":"Barn","channels":["couple:updates:k1"]`))
 	planted := oldEntry("k2", "Planted", `,"weddingIds":["k1"]`)
 	expired := `"k3":{"couple":"Past","start":"2025-05-01T12:00:00Z","changed":"2025-01-01T00:00:00Z"}`
 	id, feed := n.oldCalendar(t, "coupleId", "k1", own, planted, expired)
 	n.migrate(t)
 	v := n.record(t, "k1").View(nil)
-	if got := fmt.Sprint(v.Couple, v.Start, v.End, v.Place, len(v.Conflicts)); got != "Retained2027-05-01T12:00:00Z2027-05-01T20:00:00ZBarn0" {
+	if got := fmt.Sprint(v.Couple, v.Start, v.End, v.Place, len(v.Conflicts)); got != testkit.NextYear("RetainedYYYY-05-01T12:00:00ZYYYY-05-01T20:00:00ZBarn0") {
 		t.Errorf("the wedding is %+v", v)
 	}
 	if n.record(t, "k2").Admits(facts.Owner{"coupleId": "k1"}) {
@@ -137,8 +137,8 @@ func TestUpgradeKeepsSuppliersEntriesPrivate(t *testing.T) {
 	app := n.browser(t)
 	n.state(t, nil, "couple:updates:k2", "timeline.updated", `{"coupleName":"Later"}`)
 	app.lists(feed, "Hers", "Only trace", "Planted")
-	n.state(t, nil, "supplier:dashboard:61", "timeline.updated", `{"coupleId":"k2","ceremonyTime":"2027-05-01T15:00:00Z"}`)
-	if got := app.entry(feed, "Later", ics.ComponentPropertyDtStart, ics.ComponentPropertyLocation); got != "20270501T150000Z Barn" {
+	n.state(t, nil, "supplier:dashboard:61", "timeline.updated", testkit.NextYear(`{"coupleId":"k2","ceremonyTime":"YYYY-05-01T15:00:00Z"}`))
+	if got := app.entry(feed, "Later", ics.ComponentPropertyDtStart, ics.ComponentPropertyLocation); got != testkit.NextYear("YYYY0501T150000Z Barn") {
 		t.Errorf("as a participant she sees %s", got)
 	}
 	n.state(t, nil, "supplier:dashboard:61", "booking.confirmed", `{"coupleId":"k1"}`) // the wedding has no start
@@ -188,7 +188,7 @@ func TestUpgradeKeepsCancellationInItsCalendar(t *testing.T) {
 func TestUpgradeKeepsUIDOfAlias(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.state(t, nil, "supplier:dashboard:63", "timeline.updated", `{"weddingId":"w1","coupleId":"k1","coupleName":"Bea","weddingDate":"2027-05-01"}`)
+	n.state(t, nil, "supplier:dashboard:63", "timeline.updated", testkit.NextYear(`{"weddingId":"w1","coupleId":"k1","coupleName":"Bea","weddingDate":"YYYY-05-01"}`))
 	id, feed := n.oldCalendar(t, "supplierId", "63", oldEntry("k1", "Old", ""))
 	app := n.browser(t)
 	app.lists(feed, "Bea")
@@ -262,8 +262,9 @@ func TestErasureFindsOldEntryByWeddingsAlias(t *testing.T) {
 func TestCalendarListsLatestThousand(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Variant(t)
 	n := start(t)
-	entries := []string{`"first":{"couple":"Earliest","start":"2027-02-01T12:00:00Z","changed":"2026-12-01T00:00:00Z"}`}
+	entries := []string{testkit.NextYear(`"first":{"couple":"Earliest","start":"YYYY-04-01T12:00:00Z","changed":"2026-12-01T00:00:00Z"}`)}
 	for i := range 1000 {
 		entries = append(entries, oldEntry(fmt.Sprint("many", i), fmt.Sprint("Couple ", i), ""))
 	}

@@ -116,6 +116,7 @@ func TestMessageBudgetIsExplained(t *testing.T) {
 
 func TestBoundKeyAddsLimitedNumberOfOwners(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := start(t)
 	var made struct{ Key string }
 	must(t, json.Unmarshal([]byte(n.admin(t, "POST", "/api/keys", `{"name":"own","scopes":["portals:write"],"owner":{"supplierId":"51"}`+channels()+`}`)), &made))

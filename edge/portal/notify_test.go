@@ -80,7 +80,7 @@ func TestSupplierSetsUpNotifications(t *testing.T) {
 	if e.Integration.Account != "planner" || e.Integration.Owner["supplierId"] != "42" {
 		t.Errorf("stored %+v", e.Integration)
 	}
-	n.publish(t, "42", "wedding.cancelled", `{"coupleId":"c1","coupleName":"Amélie & Jonas","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
+	n.publish(t, "42", "wedding.cancelled", testkit.NextYear(`{"coupleId":"c1","coupleName":"Amélie & Jonas","ceremonyTime":"YYYY-06-12T16:00:00+02:00"}`))
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	must(t, mail.Wait(ctx, 2))

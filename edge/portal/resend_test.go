@@ -27,6 +27,7 @@ func (n *node) book(t *testing.T, supplier, couple string) {
 
 func TestCorrectedAddressGetsAllWeddingsAgain(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	const weddings = 101 // more than one part
 	n := start(t)
 	wrong, right, others := newEndpoint(t), newEndpoint(t), newEndpoint(t)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -103,6 +104,7 @@ func TestOf(t *testing.T) {
 		{problem.New(problem.NotFound, "x"), problem.NotFound, "x"},
 		{fmt.Errorf("y: %w", known{}), problem.Conflict, "known"},
 		{&http.MaxBytesError{Limit: 5}, problem.BodyTooLarge, "5 bytes"},
+		{&upgrade.UnfinishedError{Feature: "dancing", Nodes: []string{"elm"}}, problem.UpgradeUnfinished, "elm"},
 		{errors.New("secret dsn"), problem.Internal, "request id"},
 	} {
 		if p := problem.Of(c.err); p.Code != c.code || !strings.Contains(p.Detail, c.detail) || strings.Contains(p.Detail, "secret") {

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // scripted is a vendor whose results the test controls.
@@ -164,6 +165,7 @@ func TestUnexpectedAdapterErrors(t *testing.T) {
 // Each source is counted separately, an IPv6 /64 is one source, and the number of tracked sources is bounded.
 func TestManySources(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	c := &collector{}
 	var source netip.Addr
 	now := time.Now()

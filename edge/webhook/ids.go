@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -43,9 +43,9 @@ func logFailed(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, journal.ErrFull):
+	case errors.Is(err, stream.ErrFull):
 		return problem.New(problem.LogFull, "the event log is full").After(30 * time.Second).Because(err)
-	case errors.Is(err, journal.ErrClosed):
+	case errors.Is(err, stream.ErrClosed):
 		return problem.New(problem.ShuttingDown, "the node is shutting down; retry the request").After(5 * time.Second).Because(err)
 	}
 	return problem.New(problem.LogUnavailable, "the event log did not respond in time; retry the request").After(time.Second).Because(err)

@@ -14,8 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
-	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -55,11 +54,11 @@ func (h *Handler) keep(ctx context.Context, c *call, v *verified, got *decoded, 
 	}
 	l := h.letterOf(ctx, c, v, got, a)
 	l.Reason, l.Detail = reason, detail
-	err := h.addOnce(journal.Patient(ctx), c, l, got.Unknown)
+	err := h.addOnce(stream.Patient(ctx), c, l, got.Unknown)
 	if err == nil {
 		return nil
 	}
-	lasting := errors.Is(err, errLimit) || errors.As(err, new(*upgrade.UnfinishedError)) || sample && errors.Is(err, journal.ErrFull)
+	lasting := errors.Is(err, errLimit) || sample && errors.Is(err, stream.ErrFull)
 	mayPublishTwice := sample && len(a.Events) > 0 && v.id == "" && c.replayed == nil
 	if !lasting && !mayPublishTwice {
 		return logFailed(err)
@@ -100,7 +99,7 @@ func (h *Handler) addOnce(ctx context.Context, c *call, l *event.DeadLetter, unk
 		if h.kept.Count(budget, c.now) >= keptBytesPerDay/kib {
 			return fmt.Errorf("the integration has reached %d bytes per day, %w", keptBytesPerDay, errLimit)
 		}
-		if _, err := h.cfg.Seen.Get(ctx, d.ID); !errors.Is(err, journal.ErrNotFound) {
+		if _, err := h.cfg.Seen.Get(ctx, d.ID); !errors.Is(err, stream.ErrNotFound) {
 			return err
 		}
 	}

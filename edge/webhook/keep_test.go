@@ -16,7 +16,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/webhook"
 )
 
@@ -76,7 +75,6 @@ func TestASenderRepeatsAWebhookThatCouldNotBeKept(t *testing.T) {
 	}{
 		{context.DeadlineExceeded, []int{503, 503, 503, 202}},
 		{journal.ErrFull, []int{503, 200, 202, 202}},
-		{&upgrade.UnfinishedError{}, []int{422, 200, 202, 202}},
 	} {
 		dead.fail(c.err)
 		got := []int{

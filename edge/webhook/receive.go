@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -189,7 +189,7 @@ func decodeFailed(err error) error {
 	if bad, ok := errors.AsType[*contract.DecodeError](err); ok {
 		return problem.New(problem.WebhookUndecodable, "%v", bad).Because(bad)
 	}
-	if errors.Is(err, journal.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) { // its wedding could not be read
+	if errors.Is(err, stream.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) { // its wedding could not be read
 		return logFailed(err)
 	}
 	return fmt.Errorf("webhook: decode: %w", err)
@@ -207,7 +207,7 @@ type decoded struct {
 // sender must resend the whole webhook, and the messages already appended are deduplicated. All log operations
 // together wait for an unavailable log no longer than a single publish does.
 func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, window time.Duration, b decoded) (*response, error) {
-	ctx = journal.Patient(ctx)
+	ctx = stream.Patient(ctx)
 	a := &response{Events: make([]ingest.Receipt, 0, len(b.Messages)), Ignored: b.Ignored, reply: b.Reply}
 	var first error
 	known := 0

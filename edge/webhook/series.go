@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Messages form a series if they have the same ID, or if they have no ID and the same channel. A message is a duplicate only if it
@@ -57,7 +57,7 @@ func (h *Handler) extend(ctx context.Context, series string, message []byte) (hi
 	for {
 		entry, err := h.cfg.Seen.Get(ctx, series)
 		switch {
-		case errors.Is(err, journal.ErrNotFound):
+		case errors.Is(err, stream.ErrNotFound):
 			history = nil
 		case err != nil:
 			return nil, err
@@ -66,7 +66,7 @@ func (h *Handler) extend(ctx context.Context, series string, message []byte) (hi
 		default:
 			history = shortHash(entry.Data)
 		}
-		if _, err = h.cfg.Seen.Update(ctx, series, append(message, history...), entry.Revision); !errors.Is(err, journal.ErrConflict) {
+		if _, err = h.cfg.Seen.Update(ctx, series, append(message, history...), entry.Revision); !errors.Is(err, stream.ErrConflict) {
 			return history, err
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -30,7 +30,7 @@ func (h *Handler) handleSignals(ctx context.Context, integration string, signals
 	if h.cfg.Signals == nil {
 		return nil
 	}
-	ctx = journal.Patient(ctx)
+	ctx = stream.Patient(ctx)
 	for i := range signals {
 		switch err := h.handleSignal(ctx, integration, &signals[i]); {
 		case errors.As(err, new(*contract.DecodeError)):

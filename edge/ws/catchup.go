@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 )
 
 const (
@@ -55,14 +55,14 @@ func (h *hub) withFirstMissed(r recovery, channel string, newest uint64) recover
 }
 
 // page reads a channel's next entries. It returns fewer than limit only if it has reached newest.
-func (h *hub) page(channel string, at, newest uint64, limit int) ([]journal.Entry, error) {
+func (h *hub) page(channel string, at, newest uint64, limit int) ([]eventlog.Entry, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)
 	defer cancel()
 	if err := h.reading.Acquire(h.ctx, 1); err != nil {
 		return nil, err
 	}
 	defer h.reading.Release(1)
-	page, err := h.upTo(ctx, newest, at, func() ([]journal.Entry, bool, error) {
+	page, err := h.upTo(ctx, newest, at, func() ([]eventlog.Entry, bool, error) {
 		entries, err := h.journal.History(ctx, channel, at, limit)
 		return entries, len(entries) == limit, err
 	})
@@ -77,7 +77,7 @@ func (h *hub) page(channel string, at, newest uint64, limit int) ([]journal.Entr
 }
 
 // offer sends entries to the client, blocking while its queue is full.
-func (s *subscription) offer(page []journal.Entry) {
+func (s *subscription) offer(page []eventlog.Entry) {
 	frames := make([][]byte, 0, len(page))
 	for _, e := range page {
 		if all := framesOf(s.name, s.feed.hub.journal.Epoch(), e); all != nil {

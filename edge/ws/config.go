@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/clock"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
@@ -25,7 +25,7 @@ type Log interface {
 	Epoch() string
 	// Live subscribes before it returns, and calls fn in log order from one goroutine per subscription. Call stop at
 	// most once to unsubscribe.
-	Live(pattern string, fn func(journal.Entry)) (stop func(), err error)
+	Live(pattern string, fn func(eventlog.Entry)) (stop func(), err error)
 	// Resumed returns a channel that is closed when the live connection is restored after an outage.
 	Resumed() <-chan struct{}
 	// News returns the newest sequence of each channel that has entries after the given sequence. The result is
@@ -36,8 +36,8 @@ type Log interface {
 	// Bounds returns the first and last stored sequence; first is last+1 if the log is empty.
 	Bounds(ctx context.Context) (first, last uint64, err error)
 	// History and HistoryLast see every entry that was appended before the call.
-	History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
-	HistoryLast(ctx context.Context, channel string, limit int) ([]journal.Entry, error)
+	History(ctx context.Context, channel string, after uint64, limit int) ([]eventlog.Entry, error)
+	HistoryLast(ctx context.Context, channel string, limit int) ([]eventlog.Entry, error)
 	// HasEvent reports whether an entry is still stored.
 	HasEvent(ctx context.Context, seq uint64) (bool, error)
 }

@@ -12,6 +12,7 @@ import (
 	fdelta "github.com/shadowspore/fossil-delta"
 
 	"github.com/wedsync/wedsync/edge/ws/internal/fossil"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // seating returns a payload that changes little with n. The changing letters share UTF-8 lead bytes.
@@ -22,6 +23,7 @@ func seating(n int) string {
 // The JavaScript SDK reconstructs every payload from deltas, including after a reconnect.
 func TestSDKAppliesDeltas(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t))
 	s := startSDK(t)
 	s.connect(n, all(t))

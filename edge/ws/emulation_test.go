@@ -50,6 +50,7 @@ func startProxy(t *testing.T, streams, messages *node) *httptest.Server {
 // a different node than its stream.
 func TestSDKWithoutWebSocket(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	testFallback(t, "http_stream", ws.PathTwoWayStream, false)
 }
 

@@ -11,7 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
+	logstream "github.com/wedsync/wedsync/cluster/stream"
 )
 
 // maxBuffered limits the bytes of live events that are buffered while a channel's missed events are read; if exceeded:
@@ -64,7 +65,7 @@ type feed struct {
 	newest uint64                // the newest entry that was fanned out; 0: none yet
 	// Live entries are buffered while the feed opens or repairs a gap.
 	buffering bool
-	buffer    []journal.Entry
+	buffer    []eventlog.Entry
 	size      int // bytes in buffer
 	stop      func()
 	closed    bool
@@ -114,7 +115,7 @@ func (f *feed) close() []*subscription {
 }
 
 // take is the log's callback for live entries, which arrive in order.
-func (f *feed) take(e journal.Entry) {
+func (f *feed) take(e eventlog.Entry) {
 	f.inbox.put(e, func() { f.hub.tasks.Go(f.work) })
 }
 
@@ -126,7 +127,7 @@ func (f *feed) work() {
 	}
 }
 
-func (f *feed) absorb(entries []journal.Entry) {
+func (f *feed) absorb(entries []eventlog.Entry) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, e := range entries {
@@ -143,7 +144,7 @@ func (f *feed) absorb(entries []journal.Entry) {
 	f.fanOut()
 }
 
-func (f *feed) addToBuffer(e journal.Entry) {
+func (f *feed) addToBuffer(e eventlog.Entry) {
 	if f.size > maxBuffered {
 		return // the repair will detect the overflow
 	}
@@ -152,7 +153,7 @@ func (f *feed) addToBuffer(e journal.Entry) {
 }
 
 // follow publishes or buffers the next entry. If there is a gap before the entry, it starts the repair.
-func (f *feed) follow(e journal.Entry) {
+func (f *feed) follow(e eventlog.Entry) {
 	switch {
 	case f.buffering:
 		f.addToBuffer(e)
@@ -168,7 +169,7 @@ func (f *feed) follow(e journal.Entry) {
 }
 
 // predecessor returns the highest sequence that the channel's previous entry can have.
-func predecessor(e journal.Entry) uint64 { return max(e.Prev, e.Since) }
+func predecessor(e eventlog.Entry) uint64 { return max(e.Prev, e.Since) }
 
 // release fans out the buffered entries, up to the next gap.
 func (f *feed) release() {
@@ -207,7 +208,7 @@ func (f *feed) readGap(ctx context.Context) error {
 			return err
 		}
 		page, err := f.hub.journal.History(ctx, f.name, at, minPageSize)
-		away := errors.Is(err, journal.ErrUnavailable) && ctx.Err() == nil
+		away := errors.Is(err, logstream.ErrUnavailable) && ctx.Err() == nil
 		if err != nil && !away {
 			return err
 		}
@@ -247,7 +248,7 @@ func (f *feed) gap() (at, upTo uint64, err error) {
 }
 
 // fill fans out entries that were read from the log, and returns the feed's new position.
-func (f *feed) fill(entries []journal.Entry) uint64 {
+func (f *feed) fill(entries []eventlog.Entry) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, e := range entries {
@@ -261,7 +262,7 @@ func (f *feed) fill(entries []journal.Entry) uint64 {
 }
 
 // publish queues an entry for the next fanOut.
-func (f *feed) publish(e journal.Entry) {
+func (f *feed) publish(e eventlog.Entry) {
 	f.hub.metrics.published.Inc()
 	f.newest = e.Seq
 	all := framesOf(f.name, f.hub.journal.Epoch(), e)

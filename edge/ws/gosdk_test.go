@@ -165,6 +165,7 @@ func TestGoSDK(t *testing.T) {
 // The SDK receives error codes in protobuf too.
 func TestGoSDKRefusals(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t))
 	s := startGoSDK(t, n, true, func(c *centrifuge.Config) { c.Token = grant(t, "u", 0, []string{"a"}, nil) })
 	s.want("connected")
@@ -189,6 +190,7 @@ func TestGoSDKRefusals(t *testing.T) {
 // expire.
 func TestGoSDKSubscriptionTokens(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t), frozenClock)
 	closed := make(chan struct{})
 	t.Cleanup(func() { close(closed) }) // the SDK has a data race if it is closed while sending a token
@@ -218,6 +220,7 @@ func TestGoSDKSubscriptionTokens(t *testing.T) {
 // The server subscribes the SDK, which recovers after a restart of the node.
 func TestGoSDKServerSide(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t))
 	s := startGoSDK(t, n, false, func(c *centrifuge.Config) { c.Token = serverSideToken(t, channel) })
 	if e := s.want("server subscribed", "connected").(centrifuge.ServerSubscribedEvent); e.Channel != channel || !e.Recoverable {

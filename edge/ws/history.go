@@ -7,7 +7,7 @@ import (
 	"github.com/centrifugal/protocol"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 )
 
 // history returns a channel's publications: oldest first after a position, or in reverse, newest first before a
@@ -34,7 +34,7 @@ func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*pr
 		return nil, replyError(ErrUnrecoverable, "unrecoverable position")
 	}
 	_, last, err := c.server.hub.journal.Bounds(ctx)
-	var entries []journal.Entry
+	var entries []eventlog.Entry
 	if err == nil {
 		entries, err = c.entries(ctx, pattern.String(), req)
 	}
@@ -53,7 +53,7 @@ func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*pr
 	return res, nil
 }
 
-func (c *client) entries(ctx context.Context, channel string, req *protocol.HistoryRequest) ([]journal.Entry, error) {
+func (c *client) entries(ctx context.Context, channel string, req *protocol.HistoryRequest) ([]eventlog.Entry, error) {
 	cfg := c.server.cfg
 	limit := int(req.Limit)
 	if limit < 0 || limit > cfg.MaxRecover {
@@ -84,7 +84,7 @@ func (h *hub) nextPageSize(n, size int) int {
 	return min(max(minPageSize, h.cfg.MaxRecoverBytes*n/max(size, 1)), pageSize)
 }
 
-func bytesOf(entries []journal.Entry) (n int) {
+func bytesOf(entries []eventlog.Entry) (n int) {
 	for _, e := range entries {
 		n += len(e.Data)
 	}
@@ -92,8 +92,8 @@ func bytesOf(entries []journal.Entry) (n int) {
 }
 
 // first returns up to limit entries after a position. It stops early once they exceed the size of a reply.
-func (h *hub) first(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error) {
-	var all []journal.Entry
+func (h *hub) first(ctx context.Context, channel string, after uint64, limit int) ([]eventlog.Entry, error) {
+	var all []eventlog.Entry
 	for size, page := 0, minPageSize; ; page = h.nextPageSize(len(all), size) {
 		page = min(page, limit-len(all))
 		got, err := h.journal.History(ctx, channel, after, page)
@@ -111,7 +111,7 @@ func (h *hub) first(ctx context.Context, channel string, after uint64, limit int
 // last returns the newest limit entries in ascending order, or about as many as fit in a reply. If before is
 // set, it returns only earlier entries. The log can only be read forward, so last reads ever larger ranges
 // before the position until it has enough.
-func (h *hub) last(ctx context.Context, channel string, before *protocol.StreamPosition, limit int) ([]journal.Entry, error) {
+func (h *hub) last(ctx context.Context, channel string, before *protocol.StreamPosition, limit int) ([]eventlog.Entry, error) {
 	if before == nil {
 		entries, err := h.journal.HistoryLast(ctx, channel, min(limit, minPageSize))
 		fits := h.cfg.MaxRecoverBytes * minPageSize / max(bytesOf(entries), 1)
@@ -137,7 +137,7 @@ func (h *hub) last(ctx context.Context, channel string, before *protocol.StreamP
 
 // between returns the last entries between two sequences. enough is true if it found limit entries or filled a
 // reply.
-func (h *hub) between(ctx context.Context, channel string, after, before uint64, limit int) (last []journal.Entry, enough bool, err error) {
+func (h *hub) between(ctx context.Context, channel string, after, before uint64, limit int) (last []eventlog.Entry, enough bool, err error) {
 	for n, read, size, page := 0, 0, 0, minPageSize; ; page = h.nextPageSize(n, read) {
 		got, err := h.journal.History(ctx, channel, after, page)
 		if err != nil {
@@ -150,7 +150,7 @@ func (h *hub) between(ctx context.Context, channel string, after, before uint64,
 			last, size = append(last, e), size+len(e.Data)
 			for len(last) > limit || size > h.cfg.MaxRecoverBytes && len(last) > 1 {
 				size -= len(last[0].Data)
-				last[0], last, enough = journal.Entry{}, last[1:], true
+				last[0], last, enough = eventlog.Entry{}, last[1:], true
 			}
 		}
 		if len(got) < page {
@@ -161,7 +161,7 @@ func (h *hub) between(ctx context.Context, channel string, after, before uint64,
 }
 
 // fitting returns the longest prefix of entries that fits in size bytes, and always at least one entry.
-func fitting(entries []journal.Entry, size int) []journal.Entry {
+func fitting(entries []eventlog.Entry, size int) []eventlog.Entry {
 	for i, e := range entries {
 		if size -= len(e.Data); size < 0 && i > 0 {
 			return entries[:i]

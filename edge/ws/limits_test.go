@@ -138,6 +138,7 @@ func TestSlowClient(t *testing.T) {
 // A slow client that reads again in time learns why it was closed.
 func TestSlowClientGetsCloseCode(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
 		c.QueueBytes = 64 << 10
 	})

@@ -193,6 +193,7 @@ func TestListsFollowTheirWeddings(t *testing.T) {
 
 func TestListBetweenDates(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startWeddingNode(t)
 	year := fmt.Sprint(time.Now().Year() + 1)
 	n.setGuests("undated", 10)
@@ -209,6 +210,8 @@ func TestListBetweenDates(t *testing.T) {
 
 func TestUpcomingListMovesWithTheDays(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	var days atomic.Int32
 	today := time.Now().UTC().AddDate(0, 6, 0) // the stored weddings are over by then
 	n := startWeddingNode(t, func(c *ws.Config) {
@@ -235,6 +238,7 @@ func TestUpcomingListMovesWithTheDays(t *testing.T) {
 
 func TestListsOpenWithoutAnUnreadableWedding(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n, ctx := startWeddingNode(t, func(c *ws.Config) { c.CheckInterval = 5 * time.Millisecond }), t.Context()
 	n.store(2, func(int) []string { return nil })
 	store := n.journal.Weddings()
@@ -254,6 +258,8 @@ func TestListsOpenWithoutAnUnreadableWedding(t *testing.T) {
 
 func TestListIsLimited(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
+	testkit.Variant(t)
 	n := startWeddingNode(t)
 	n.store(1001, func(int) []string { return nil })
 	s := n.openList(listChannel, plannerViewer)
@@ -315,6 +321,7 @@ func TestListRefusals(t *testing.T) {
 
 func TestListOnOtherTransports(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startWeddingNode(t, func(c *ws.Config) { c.Insecure, c.TokenKeys = true, nil })
 	n.setGuests("a", 10)
 	sdk := startGoSDK(t, n.node, true)
@@ -371,6 +378,7 @@ func (o *observedWeddings) WatchKey(key string, changed func()) func() {
 
 func TestListSurvivesFailuresAndLostNotifications(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	o := &observedWeddings{faulty: true}
 	n := startWeddingNode(t, o.install, func(c *ws.Config) { c.CheckInterval = 5 * time.Millisecond })
 	n.setGuests("a", 10)
@@ -398,6 +406,7 @@ func (u *unavailableWeddings) Get(ctx context.Context, id string) (*wedding.Wedd
 
 func TestListDoesNotOpenEmptyDuringAnOutage(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	u := &unavailableWeddings{}
 	n := startWeddingNode(t, u.install, func(c *ws.Config) { c.Weddings, c.CheckInterval = u, 5*time.Millisecond })
 	n.setGuests("a", 10)
@@ -408,6 +417,7 @@ func TestListDoesNotOpenEmptyDuringAnOutage(t *testing.T) {
 
 func TestListsShareRowsAndIgnoreOtherWeddings(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	o := &observedWeddings{}
 	n := startWeddingNode(t, o.install)
 	n.store(1, func(int) []string { return []string{"5", "6"} })

@@ -78,6 +78,7 @@ func hear(t *testing.T, heard <-chan int, from, to int) {
 // and in order, even if no later entry arrives.
 func TestEntryStoredButNotReceived(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	f := startRemoteLogNode(t, 50*time.Millisecond, 0)
 	quiet, busy := f.listen(t, "quiet"), f.listen(t, "busy")
 	f.publish(t, "quiet", 1, 2)

@@ -11,11 +11,13 @@ import (
 	"github.com/centrifugal/centrifuge-go"
 
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // Pongs must not interleave with a frame that is being written in parts to a full socket.
 func TestPongsBetweenFrames(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.QueueBytes = 64 << 20 })
 	c := dialConnected(t, n, all(t))
 	c.subscribe(channel)

@@ -142,6 +142,7 @@ func TestSmallCompressionWindow(t *testing.T) {
 // A receive-only client gets its new position on the open stream, so it loses no event of its other channels.
 func TestOldPositionsOfListenersAreRenewed(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.CheckInterval, c.LogAge = 10*time.Millisecond, 100*time.Millisecond })
 	one := listen(t, n, ws.PathSSE, connectTo(all(t), `"quiet:3":{}`))
 	two := listen(t, n, ws.PathSSE, connectTo(all(t), `"quiet:3":{}`, `"busy:3":{}`))

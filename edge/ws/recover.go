@@ -9,7 +9,7 @@ import (
 
 	"github.com/centrifugal/protocol"
 
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 )
 
 // errTooMuch means that the entries after a position do not fit in one reply.
@@ -60,7 +60,7 @@ func (h *hub) recoverFrom(ctx context.Context, f *feed, req *protocol.SubscribeR
 type sharedRead struct {
 	offset, newest uint64 // the lowest offset and the highest newest among the waiting clients
 
-	entries    []journal.Entry
+	entries    []eventlog.Entry
 	pubs       []*protocol.Publication // the entries that are valid JSON
 	first, end uint64                  // the log's bounds, read after the entries so that expiry is detected
 	upTo       uint64                  // the channel has no entries between offset and upTo; 0 if it has or if unknown
@@ -91,7 +91,7 @@ func (f *feed) read(ctx context.Context, offset, newest uint64, boundsOnly bool)
 
 func (f *feed) readShared(ctx context.Context, r *sharedRead) (err error) {
 	h := f.hub
-	r.entries, err = h.upTo(ctx, r.newest, r.offset, func() ([]journal.Entry, bool, error) {
+	r.entries, err = h.upTo(ctx, r.newest, r.offset, func() ([]eventlog.Entry, bool, error) {
 		entries, err := h.first(ctx, f.name, r.offset, h.cfg.MaxRecover+1)
 		if len(entries) > h.cfg.MaxRecover || bytesOf(entries) > h.cfg.MaxRecoverBytes {
 			return nil, false, errTooMuch
@@ -113,7 +113,7 @@ func (f *feed) readShared(ctx context.Context, r *sharedRead) (err error) {
 
 // since returns the recovery for a client at the given offset.
 func (r *sharedRead) since(offset uint64, cfg Config) recovery {
-	from, _ := slices.BinarySearchFunc(r.entries, offset+1, func(e journal.Entry, seq uint64) int { return cmp.Compare(e.Seq, seq) })
+	from, _ := slices.BinarySearchFunc(r.entries, offset+1, func(e eventlog.Entry, seq uint64) int { return cmp.Compare(e.Seq, seq) })
 	rest := r.entries[from:]
 	if len(rest) == 0 {
 		return recovery{complete: true, position: max(offset, r.upTo)}
@@ -128,7 +128,7 @@ func (r *sharedRead) since(offset uint64, cfg Config) recovery {
 
 // upTo calls read until its entries reach newest, which a lagging replica may not have yet. It returns early if
 // that entry was erased or if read reports that there are more.
-func (h *hub) upTo(ctx context.Context, newest, seq uint64, read func() (entries []journal.Entry, more bool, err error)) ([]journal.Entry, error) {
+func (h *hub) upTo(ctx context.Context, newest, seq uint64, read func() (entries []eventlog.Entry, more bool, err error)) ([]eventlog.Entry, error) {
 	for try := 1; ; try++ {
 		entries, more, err := read()
 		if err != nil || more || newest <= seq {

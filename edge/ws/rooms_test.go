@@ -129,6 +129,7 @@ func TestPresenceCostIgnoresClusterSize(t *testing.T) {
 
 func TestPresenceWithASlowNode(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	s := startRelayed(t, 3, func(c *ws.Config) {
 		if c.Node == "n0" {
 			c.NodeTimeout = 200 * time.Millisecond

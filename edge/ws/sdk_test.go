@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -74,6 +75,7 @@ func TestSDKPublishesAndReceives(t *testing.T) {
 
 func TestSDKRefusals(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t))
 	s := startSDK(t)
 	s.connect(n, grant(t, "u", 0, []string{"a:*"}, []string{"a:1"}))
@@ -110,6 +112,7 @@ func TestSDKRefusals(t *testing.T) {
 // After an invalid token, the SDK does not reconnect.
 func TestSDKInvalidToken(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t))
 	s := startSDK(t)
 	s.do("connect", "url", n.url, "token", "nonsense")
@@ -121,6 +124,7 @@ func TestSDKInvalidToken(t *testing.T) {
 // Events from a pattern subscription carry their own channel.
 func TestSDKPattern(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t))
 	s := startSDK(t)
 	s.connect(n, grant(t, "u", 0, []string{"**"}, nil))
@@ -224,6 +228,7 @@ func TestSDKRecovers(t *testing.T) {
 // If the log was replaced, the SDK learns that it could not recover.
 func TestSDKCannotRecover(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t))
 	s := startSDK(t)
 	s.connect(n, all(t))
@@ -244,6 +249,7 @@ func TestSDKCannotRecover(t *testing.T) {
 // A client that stops reading is disconnected. When it resumes, it reconnects and recovers everything.
 func TestSDKSlow(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
 		c.QueueBytes, c.CloseTimeout = 256<<10, 200*time.Millisecond
 	})
@@ -271,6 +277,7 @@ func TestSDKSlow(t *testing.T) {
 
 func TestSDKRenewsItsToken(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startNode(t, openJournal(t), frozenClock)
 	short := grant(t, "u", 2*time.Second, []string{"**"}, nil)
 	s := startSDK(t)

@@ -91,6 +91,7 @@ func viewerToken(tb testing.TB, viewer any) string {
 
 func TestWeddingChannelWithJavaScriptSDK(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startWeddingNode(t)
 	n.setGuests("w7", 80)
 	s := startSDK(t)
@@ -134,6 +135,7 @@ func TestWeddingChannelWithGoSDK(t *testing.T) {
 
 func TestWeddingChannelOnStreams(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startWeddingNode(t)
 	connect := connectTo(all(t), strconv.Quote(weddingChannel)+":{}")
 	var l *listener
@@ -169,6 +171,7 @@ func TestWeddingChannelVersionsRise(t *testing.T) {
 
 func TestWeddingChannelFollowsAliases(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startWeddingNode(t)
 	n.setGuests("a1", 10)
 	for count := 20; count < 24; count++ {
@@ -246,6 +249,7 @@ func TestWeddingChannelViewers(t *testing.T) {
 // An identity provider keeps the product's claims in one place, so the viewer is beside the channels.
 func TestViewerBesideTheChannelsClaim(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startWeddingNode(t)
 	n.state("w7", "supplier:dashboard:5", "booking.confirmed", "api", `{"bookingId":"flowers"}`)
 	for channelsClaim, layout := range map[string]string{
@@ -335,6 +339,7 @@ func (u *unreliableWeddings) Watch(string, func()) func() {
 
 func TestWeddingChannelSurvivesLostNotifications(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	u := &unreliableWeddings{}
 	n := startWeddingNode(t, func(c *ws.Config) { u.Weddings, c.Weddings, c.CheckInterval = c.Weddings, u, 5*time.Millisecond })
 	n.setGuests("w7", 80)

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // enter creates a wedding whose couple has another number. The couple's name is their ID.
@@ -60,6 +61,7 @@ func TestCouplesNumberStaysTheirs(t *testing.T) {
 
 func TestWeddingsNumberDoesNotPassToACouple(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	n := startWeddingNode(t)
 	n.enter("40", "77")
 	n.enter("12", "40")
@@ -81,9 +83,9 @@ func TestWarningsAreSentButNameNoSupplierToGuests(t *testing.T) {
 	band := team.Participant{ID: "owls-1", Name: "Night owls", Owner: facts.Owner{"supplierId": "owls-2"}}
 	n.check(n.weddings.SetParticipant(t.Context(), "w7", band))
 	for _, minutes := range []int{60, 90} {
-		n.state("w7", "planning", "timeline.updated", "api", fmt.Sprintf(`{"ceremonyTime":"2031-06-14T15:00:00+02:00","schedule":["12:00 Lunch",
+		n.state("w7", "planning", "timeline.updated", "api", fmt.Sprintf(testkit.NextYear(`{"ceremonyTime":"YYYY-06-14T15:00:00+02:00","schedule":["12:00 Lunch",
 			{"title":"Sound check","time":"17:00","duration":%d,"participants":["owls-1"]},
-			{"title":"First dance","time":"17:30","participants":"owls-1"}]}`, minutes))
+			{"title":"First dance","time":"17:30","participants":"owls-1"}]}`), minutes))
 	}
 	if got := string(n.follow("w7", nil, 0).nextData()); strings.Contains(got, "owls") || !strings.Contains(got, `"12:00 Lunch"`) {
 		t.Errorf("a token without a viewer sees %s", got)

@@ -76,6 +76,7 @@ func TestIdleChannelsCostNoRequests(t *testing.T) {
 // A quiet channel's last event arrives even if the node misses both the event and the beat that lists it.
 func TestLostEventAndLostBeat(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	log := natstest.Serve(t)
 	relay, beats := natstest.Between(t, log.Addr()), natstest.Listen(t, log.Connect(t), "caster.beat.*")
 	open := func(url string) *journal.Journal {

@@ -13,7 +13,7 @@ import (
 	"github.com/centrifugal/protocol"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 )
 
 // wire is the encoding of a client's frames. A frame is one reply or push together with its delimiter, so queued
@@ -128,7 +128,7 @@ func (f *frames) on(w wire) []byte {
 
 // framesOf returns the frames that carry an entry to the subscribers of name. It returns nil if the entry is not
 // JSON, because such a foreign entry would break every client's parser.
-func framesOf(name, epoch string, e journal.Entry) *frames {
+func framesOf(name, epoch string, e eventlog.Entry) *frames {
 	p := publicationOf(name, e)
 	if p == nil {
 		return nil
@@ -138,7 +138,7 @@ func framesOf(name, epoch string, e journal.Entry) *frames {
 
 // publicationOf converts an entry for the subscribers of name, or returns nil if the entry is not JSON. The
 // result names the publisher if that was a client, and the channel if name is a pattern.
-func publicationOf(name string, e journal.Entry) *protocol.Publication {
+func publicationOf(name string, e eventlog.Entry) *protocol.Publication {
 	var from struct {
 		Source string `json:"source"`
 		Client string `json:"client"`
@@ -157,7 +157,7 @@ func publicationOf(name string, e journal.Entry) *protocol.Publication {
 }
 
 // publicationsOf converts entries, skipping those that are not JSON.
-func publicationsOf(channel string, entries []journal.Entry) []*protocol.Publication {
+func publicationsOf(channel string, entries []eventlog.Entry) []*protocol.Publication {
 	out := make([]*protocol.Publication, 0, len(entries))
 	for _, e := range entries {
 		if p := publicationOf(channel, e); p != nil {

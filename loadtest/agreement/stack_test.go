@@ -1,14 +1,10 @@
 package agreement_test
 
 import (
-	"cmp"
 	"context"
-	"encoding/base64"
-	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,18 +14,19 @@ import (
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/pgtest"
+	"github.com/wedsync/wedsync/loadtest/rig"
+	"github.com/wedsync/wedsync/loadtest/rig/rigtest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // A stack is a database, a mail server and the nodes. Its methods fail through package must.
 type stack struct {
-	binary  string
-	db      *pgtest.Database
-	mail    *vendors.Email
-	configs []nodeproc.Config
-	nodes   []*nodeproc.Node
-	api     *nodeproc.Client
+	binary string
+	db     *pgtest.Database
+	mail   *vendors.Email
+	nodes  []*rig.Node
+	api    *nodeproc.Client
 
 	kills, approvals int
 }
@@ -38,7 +35,7 @@ func startStack(t *testing.T, nodes int) *stack {
 	t.Helper()
 	testkit.Need(t, testkit.PostgreSQL)
 	ctx := t.Context()
-	s := &stack{binary: cmp.Or(os.Getenv("WEDSYNC_BINARY"), "../../bin/wedsync")}
+	s := &stack{binary: rigtest.Binary(t)}
 	s.db = must.Get(pgtest.Start(ctx, "../..", nil))
 	t.Cleanup(func() { s.db.Close() })
 	schema := must.Get(exec.CommandContext(ctx, s.binary, "outbox", "init").Output())
@@ -47,8 +44,7 @@ func startStack(t *testing.T, nodes int) *stack {
 	t.Cleanup(func() { s.mail.Close() })
 
 	s.startNodes(t, nodes)
-	s.api = must.Get(s.nodes[0].Client())
-	t.Cleanup(s.api.Close)
+	s.api = s.nodes[0].API
 	account, secrets := s.mail.Integration("office")
 	account.Channel = "inbox:office"
 	account.Limits = event.Limits{PerSecond: 1000, Burst: 1000}
@@ -58,34 +54,14 @@ func startStack(t *testing.T, nodes int) *stack {
 
 func (s *stack) startNodes(t *testing.T, count int) {
 	t.Helper()
-	binds := make([]string, count)
-	for i := range binds {
-		binds[i] = must.Get(nodeproc.FreeBind())
-	}
-	for i, bind := range binds {
-		cfg := nodeproc.Config{Binary: s.binary, Dir: t.TempDir(), Addr: must.Get(nodeproc.FreeAddress()), Stderr: t.Output(), Isolated: true}
-		cfg.Flags = []string{
-			"--name", fmt.Sprint("node-", i), "--clickhouse", "off", "--log-level", "error",
-			"--set", "outbox.dsn=" + s.db.DSN("wedsync", pgtest.ServerPort),
-			"--set", "portal.url=http://" + cfg.Addr,
-			"--set", "portal.accounts=office",
-			"--set", "delivery.allowPrivate=127.0.0.0/8",
-		}
-		if count > 1 {
-			key := base64.StdEncoding.EncodeToString([]byte("a key for one temporary cluster."))
-			cfg.Flags = append(cfg.Flags, "--bind", bind, "--join", strings.Join(binds, ","), "--cluster-key", key)
-		}
-		s.configs = append(s.configs, cfg)
-		s.nodes = append(s.nodes, must.Get(nodeproc.Start(cfg)))
-		t.Cleanup(func() { s.nodes[i].Kill() })
-	}
-	s.awaitNodes(t.Context())
-}
-
-func (s *stack) awaitNodes(ctx context.Context) {
+	s.nodes = rigtest.New(t, rig.Config{Binary: s.binary, Cores: count, Isolated: true, Flags: []string{
+		"--clickhouse", "off", "--log-level", "error", "--set", "portal.accounts=office",
+		"--set", "outbox.dsn=" + s.db.DSN("wedsync", pgtest.ServerPort),
+	}}).Nodes
 	for _, n := range s.nodes {
-		must.Do(must.Within(ctx, 2*testkit.Timeout, n.Ready))
+		n.AddFlags("--set", "portal.url="+n.URL())
 	}
+	rigtest.Start(t.Context(), t, s.nodes...)
 }
 
 func (s *stack) connect(ctx context.Context, role string) *pgx.Conn {
@@ -123,12 +99,13 @@ func (s *stack) unpaceAddresses(ctx context.Context) {
 // killNode kills the next node in turn while the outbox is being read, and starts it again.
 func (s *stack) killNode(ctx context.Context) {
 	s.awaitOutbox(ctx, 0.9)
-	i := s.kills % len(s.nodes)
+	killed := s.nodes[s.kills%len(s.nodes)]
 	s.kills++
-	s.nodes[i].Kill()
-	s.api.Close()
-	s.nodes[i] = must.Get(nodeproc.Start(s.configs[i]))
-	s.awaitNodes(ctx)
+	killed.Kill()
+	must.Do(killed.Launch())
+	for _, n := range s.nodes {
+		must.Do(must.Within(ctx, 2*testkit.Timeout, n.Ready))
+	}
 }
 
 // crashDatabase kills the database while the outbox is being read, and starts it again.

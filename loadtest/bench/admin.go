@@ -96,14 +96,14 @@ func (n *node) during(channel func(i int) string, do func()) {
 		do()
 	}, func() {
 		for !done.Load() {
-			n.atRate(adminRate, adminRate, func(i int, _ time.Time) { must.Do(n.api.Publish(n.Ctx, channel(i), []byte(eventBody(channel(i), "")))) })
+			n.atRate(adminRate, adminRate, func(i int, _ time.Time) { must.Do(n.API.Publish(n.Ctx, channel(i), []byte(eventBody(channel(i), "")))) })
 		}
 	})
 }
 
 // browse opens the pages in Chromium, one at a time.
 func (n *node) browse(pages []adminPage) (all []pageStats) {
-	input := must.Get(json.Marshal(map[string]any{"url": n.api.URL, "key": n.api.Key, "pages": pages}))
+	input := must.Get(json.Marshal(map[string]any{"url": n.API.URL, "key": n.API.Key, "pages": pages}))
 	cmd := exec.CommandContext(n.Ctx, "node", "admin-bench.mjs")
 	cmd.Dir, cmd.Stdin, cmd.Stderr = "loadtest/js", bytes.NewReader(input), os.Stderr
 	out, err := cmd.Output()
@@ -162,7 +162,7 @@ func (n *node) turn(v *vendor, cookie *http.Cookie, pages []string) float64 {
 
 // signIn begins a session of the admin page.
 func (n *node) signIn() *http.Cookie {
-	req := must.Get(http.NewRequestWithContext(n.Ctx, http.MethodPost, n.api.URL+"/admin/sign-in", strings.NewReader(url.Values{"key": {n.api.Key}}.Encode())))
+	req := must.Get(http.NewRequestWithContext(n.Ctx, http.MethodPost, n.API.URL+"/admin/sign-in", strings.NewReader(url.Values{"key": {n.API.Key}}.Encode())))
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	resp := must.Get(http.DefaultTransport.RoundTrip(req))
 	_ = resp.Body.Close()
@@ -175,7 +175,7 @@ func (n *node) signIn() *http.Cookie {
 // watch reads a page's live updates until ctx is done. It calls begun after the first update.
 func (n *node) watch(ctx context.Context, cookie *http.Cookie, page string, begun func()) {
 	path, query, _ := strings.Cut(page, "?")
-	req := must.Get(http.NewRequestWithContext(ctx, http.MethodGet, n.api.URL+path+"/live?"+query, nil))
+	req := must.Get(http.NewRequestWithContext(ctx, http.MethodGet, n.API.URL+path+"/live?"+query, nil))
 	req.AddCookie(cookie)
 	req.Header.Set("Accept-Encoding", "gzip") // set explicitly, because the transport's own decompression buffers
 	resp := must.Get(http.DefaultTransport.RoundTrip(req))

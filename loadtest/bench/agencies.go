@@ -20,7 +20,7 @@ func agencies(b *bench) []row {
 	n.addAgencies(0, 1)
 	var created struct{ Key string }
 	n.call(http.MethodPost, "/api/keys", json.RawMessage(`{"name":"a0","owner":{"agencyId":"a0"},"scopes":["weddings:read"]}`), &created)
-	own := nodeproc.NewClient(n.api.URL, created.Key)
+	own := nodeproc.NewClient(n.API.URL, created.Key)
 	median := func(path string, want int) time.Duration {
 		n.checkWeddings(own, path, want)
 		return timings(300, func(int) { must.Get(own.Send(n.Ctx, http.MethodGet, path, nil)) }).Percentile(50)
@@ -44,7 +44,7 @@ func (n *node) addAgencies(first, end int) {
 		return strings.Replace(timelineBody(id, wedding), `"coupleId":"`, fmt.Sprintf(`"coupleId":"agency.a%d.`, wedding/agencyWeddings), 1)
 	})
 	n.awaitIdleWeddings(longest)
-	n.checkWeddings(n.api, "/api/weddings?agency=a"+strconv.Itoa(end-1), agencyWeddings)
+	n.checkWeddings(n.API, "/api/weddings?agency=a"+strconv.Itoa(end-1), agencyWeddings)
 }
 
 // checkWeddings fails unless a list or a preflight has at least the wanted number of weddings, and no further page.

@@ -86,11 +86,11 @@ func TestChooseSurgeCases(t *testing.T) {
 
 func TestRatioOfTurns(t *testing.T) {
 	t.Parallel()
-	got := figure{what: "changes/s"}.row([]float64{20, 66, 36}, []float64{10, 30, 20}).got
+	got := ratioOf([]float64{20, 66, 36}, []float64{10, 30, 20})
 	if want := "2.00 ±0.20 (36 against 20)"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	got = figure{what: "a wait"}.row([]float64{5, 7}, []float64{9000, 9000}).got
+	got = ratioOf([]float64{5, 7}, []float64{9000, 9000})
 	if want := "0.00067 ±0.00011 (6 against 9000)"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -53,7 +53,7 @@ func broadcasting(s *side, body func(id string, wedding int) string) *side {
 		n := numberIn(id) % changeWeddings
 		channels := make([]string, changeSuppliers)
 		for i := range channels { // one supplier for each role
-			channels[i] = fmt.Sprintf(`"supplier:dashboard:s%d:x"`, perRole*i+(n+i*(n/perRole))%perRole)
+			channels[i] = fmt.Sprintf(`"supplier:dashboard:s%d:x"`, supplierOf(n, i, perRole))
 		}
 		return `{"channels":[` + strings.Join(channels, ",") + "]," + body(id, n)[1:]
 	}
@@ -62,6 +62,9 @@ func broadcasting(s *side, body func(id string, wedding int) string) *side {
 	}
 	return s
 }
+
+// supplierOf returns the number of the supplier who has a role at the nth wedding.
+func supplierOf(n, role, perRole int) int { return perRole*role + (n+role*(n/perRole))%perRole }
 
 // timeChanges publishes count changes, and returns how long each took to reach its last supplier. A wedding has at most one in
 // flight, so that none is skipped as superseded.
@@ -73,9 +76,9 @@ func (b *bench) timeChanges(s *side, prefix string, count int) latency.Samples {
 	took := make(latency.Samples, count)
 	var begun atomic.Int64
 	b.Parallel(changesInFlight, changesInFlight, func(int) {
-		p := &publisher{target: s.targets[0]}
-		must.Do(p.dial())
-		defer p.close()
+		p := s.targets[0].newPublisher()
+		must.Do(p.Dial())
+		defer p.Close()
 		for n := int(begun.Add(1)); n <= count; n = int(begun.Add(1)) {
 			wedding := receive(b.Ctx, free)
 			id, calls := prefix+strconv.Itoa(n*changeWeddings+wedding), newCounter(changeSuppliers)

@@ -1,55 +1,29 @@
 package main
 
 import (
-	"crypto/rand"
-	"encoding/base64"
 	"fmt"
-	"net/http"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // trio is a cluster of three nodes on this machine.
 type trio []*node
 
-// startTrio starts three nodes with empty stores together and waits until all are ready.
-func (b *bench) startTrio() (t trio) {
-	raw := make([]byte, 32)
-	_, _ = rand.Read(raw) // never fails
-	seeds := []string{must.Get(nodeproc.FreeBind()), must.Get(nodeproc.FreeBind()), must.Get(nodeproc.FreeBind())}
-	for i, seed := range seeds {
-		t = append(t, b.launch("--name", "n"+strconv.Itoa(i+1), "--bind", seed, "--join", strings.Join(seeds, ","),
-			"--cluster-key", base64.StdEncoding.EncodeToString(raw)))
-	}
-	for _, n := range t {
-		n.await()
-	}
-	return t
-}
+func (b *bench) startTrio() trio { return b.startCluster(3) }
 
-// join starts a node with the given roles in core's cluster, and waits until it is ready.
-func (b *bench) join(core *node, name, roles string) *node {
-	return b.start("--name", name, "--roles", roles, "--bind", must.Get(nodeproc.FreeBind()), "--join", core.flag("--join"), "--cluster-key", core.flag("--cluster-key"))
+// join starts a node with the given role in the trio's cluster, and waits until it is ready.
+func (t trio) join(name, role string) *node {
+	n := &node{Node: must.Get(t[0].cluster.Add(name, role)), bench: t[0].bench, cluster: t[0].cluster}
+	n.restart()
+	return n
 }
-
-// flag returns the value of one of the node's flags.
-func (n *node) flag(name string) string { return n.cfg.Flags[slices.Index(n.cfg.Flags, name)+1] }
 
 // leader returns the index of the node that leads the log.
-func (t trio) leader() (leader int) {
-	t[0].Until("the log has a leader", 200*time.Millisecond, func() bool {
-		type member struct{ Name, Log string }
-		var members struct{ Items []member }
-		t[0].call(http.MethodGet, "/api/cluster/members", nil, &members)
-		leader = slices.IndexFunc(t, func(n *node) bool { return slices.Contains(members.Items, member{n.flag("--name"), "leader"}) })
-		return leader >= 0
-	})
-	return leader
+func (t trio) leader() int {
+	nodes := t[0].cluster.Nodes
+	return slices.Index(nodes, must.Get(rig.Leader(t[0].Ctx, nodes...)))
 }
 
 // clusterDeliveries compares three nodes with one node, using one integration and 1,000 events in flight. A

@@ -17,9 +17,8 @@ var (
 	surgeFigures  = []figure{{"changes/s in a fourfold surge", false}, {"their share of the capacity", false}}
 )
 
-// comparisons lists the cases of "make compare". Unless a name says otherwise, the nodes have the default settings.
+// comparisons lists the cases of "make compare" besides the ways. Unless a name says otherwise, the nodes have the default settings.
 var comparisons = []comparison{
-	{"instant", 5, changeFigures, instantVendors},
 	{"300ms", 2, slices.Concat(changeFigures, []figure{{"from publish to the last supplier, p99, ms", true}}), slowVendors},
 	{"burst", 3, []figure{{"CPU time for a delivery, µs", true}}, burst},
 	{"surge", 2, surgeFigures, fourfoldSurge},
@@ -28,15 +27,6 @@ var comparisons = []comparison{
 	}},
 	{"hanging", 2, []figure{{"a bystander's wait, ms", true}}, hangingHosts},
 	{"fan-out", 5, []figure{{"thousands of messages/s to 1,000 subscribers", false}}, fanOut},
-	{"three-nodes", 3, changeFigures, threeNodes},
-}
-
-func instantVendors(b *bench) func(string) []float64 {
-	return b.changing(b.spread(150, 20, b.start()), 900)
-}
-
-func threeNodes(b *bench) func(string) []float64 {
-	return b.changing(b.spread(150, 20, b.startTrio()...), 300)
 }
 
 func slowVendors(b *bench) func(string) []float64 {
@@ -55,15 +45,6 @@ func slowVendors(b *bench) func(string) []float64 {
 // connections open.
 func (b *bench) warmUp(s *side, count int) {
 	b.flow(broadcasting(s, timelineBody), prefixOf(0), max(changeWeddings, count), changesInFlight, changeSuppliers)
-}
-
-// changing delivers count changes in each turn.
-func (b *bench) changing(s *side, count int) func(string) []float64 {
-	b.warmUp(s, count)
-	return func(prefix string) []float64 {
-		run := per(count, b.useUntilQuiet(s, func() { b.flow(s, prefix, count, changesInFlight, changeSuppliers) }))[0]
-		return []float64{run.rate, run.cpu}
-	}
 }
 
 // useUntilQuiet times a load. Its CPU time includes the work that follows the last call, such as saving the results.
@@ -106,12 +87,11 @@ func hangingHosts(b *bench) func(string) []float64 {
 	return func(prefix string) []float64 {
 		defer b.Section()()
 		n, hanging := b.start(), b.startVendor()
-		b.Cleanup(func() { n.Kill() }) // a graceful stop would wait for the calls
 		healthy := b.spread(1, 1, n).vendor
 		hanging.delay.Store(int64(longest))
 		for i := range hosts {
 			id := "h" + strconv.Itoa(i)
-			n.connectCRM(id, b.addHost(hanging), event.Limits{Timeout: event.Duration(5 * time.Second)})
+			n.connectCRM(id, hanging.addHost(), event.Limits{Timeout: event.Duration(5 * time.Second)})
 			n.publish(id, "x", prefix+id)
 		}
 		n.awaitRouted(hosts)
@@ -132,15 +112,18 @@ func fanOut(b *bench) func(string) []float64 {
 	}
 }
 
-// spread connects the nodes to suppliers whose webhooks share the given number of hosts.
+// spread connects the nodes to suppliers whose webhooks share the given number of hosts. A webhook's path is its supplier's ID.
 func (b *bench) spread(count, hosts int, nodes ...*node) *side {
 	v := b.startVendor()
 	v.integrations = count
 	urls := []string{v.url}
 	for len(urls) < hosts {
-		urls = append(urls, b.addHost(v))
+		urls = append(urls, v.addHost())
 	}
-	b.Parallel(32, count, func(i int) { nodes[0].connectCRM(fmt.Sprint("s", i), urls[i%hosts], unlimited) })
+	b.Parallel(32, count, func(i int) {
+		id := fmt.Sprint("s", i)
+		nodes[0].connectCRM(id, urls[i%hosts]+"/"+id, unlimited)
+	})
 	for _, n := range nodes {
 		n.mapAll() // a node knows its own writes
 	}
@@ -151,5 +134,5 @@ func (b *bench) spread(count, hosts int, nodes ...*node) *side {
 func (n *node) connectCRM(id, address string, limits event.Limits) {
 	in := integration(id, "webhook", id, address)
 	in.Category, in.Limits = event.PhotographyCRM, limits
-	must.Do(n.api.Connect(n.Ctx, in, event.Secrets{"signing": {event.SecretOf(signing)}}))
+	must.Do(n.API.Connect(n.Ctx, in, event.Secrets{"signing": {event.SecretOf(signing)}}))
 }

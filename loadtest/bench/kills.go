@@ -67,13 +67,12 @@ func (n *node) killRepeatedly() (up time.Duration) {
 func (b *bench) publishThroughKills(s *side, first int, killed *atomic.Bool) (accepted []int) {
 	b.Sleep(time.Duration(first) * time.Second / killRate)
 	tick := time.Tick(windowConnections * time.Second / killRate)
-	p := &publisher{target: s.targets[0]}
-	defer p.close()
+	p := s.targets[0].newPublisher()
+	defer p.Close()
 	for i := first; ; {
 		receive(b.Ctx, tick)
 		supplier, lane := s.vendor.channel(i)
-		if p.conn == nil && p.dial() != nil || p.publish(supplier, lane, strconv.Itoa(i)) != nil {
-			p.close()
+		if p.publish(supplier, lane, strconv.Itoa(i)) != nil {
 			continue
 		}
 		accepted, i = append(accepted, i), i+windowConnections

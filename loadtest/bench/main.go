@@ -99,10 +99,13 @@ func run() {
 	flag.StringVar(&b.profile, "profile", "", "the file for a node's CPU profile, for -only profile")
 	flag.IntVar(&b.rooms, "rooms", 1000, "how many channels to open, for -only edge-rooms")
 	flag.IntVar(&b.weddings, "weddings", 200_000, "how many weddings to store, for -only weddings")
-	flag.Float64Var(&b.size, "size", 1, "a factor for the size of the longer measurements, such as agencies, change, deliveries and season")
+	flag.Float64Var(&b.size, "size", 1, "a factor for the size of the longer measurements, such as agencies, change, deliveries and season, "+
+		"and of the three ways in compare")
+	flag.IntVar(&b.rounds, "rounds", 0, "how many turns each build takes in each case, for -only compare; default: 2 to 5, depending on the case")
 	flag.IntVar(&b.quiet.mb, "quiet-mb", 256, "how many MB of events to store first, for -only quiet")
 	flag.IntVar(&b.quiet.channels, "quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
-	flag.StringVar(&b.cases, "cases", "", "comma-separated cases for -only compare, such as instant,burst, or for -only surge, such as 3/0ms/10x or 1/3x. "+
+	flag.StringVar(&b.cases, "cases", "", "comma-separated cases for -only compare, such as patch,couple-3,burst, "+
+		"or for -only surge, such as 3/0ms/10x or 1/3x. "+
 		"A surge's parts are the nodes (1, 3), the vendors' latency (0ms, 300ms) and the kind (3x, 10x, kill); default: all")
 	flag.StringVar(&b.surge.plots, "plots", "", "a directory for each case's plot, for -only surge")
 	flag.DurationVar(&b.surge.recoverWithin, "recover-within", 3*time.Minute, "how long a backlog may last, for -only surge")
@@ -113,6 +116,8 @@ func run() {
 		must.Failf("-weddings is %d; it must be at least 1", b.weddings)
 	case b.surge.recoverWithin <= 0:
 		must.Failf("-recover-within is %v; it must be more than 0", b.surge.recoverWithin)
+	case b.rounds < 0:
+		must.Failf("-rounds is %d; it must not be negative", b.rounds)
 	case b.rooms < 1:
 		must.Failf("-rooms is %d; it must be at least 1", b.rooms)
 	case !(b.size > 0 && b.size <= 100):

@@ -9,12 +9,11 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // bench holds the settings with which a measurement starts nodes.
@@ -27,6 +26,7 @@ type bench struct {
 	before   string  // an earlier binary to compare with
 	profile  string  // the file that -only profile writes
 	cases    string  // of -only compare or surge
+	rounds   int     // of each case of -only compare; 0 for the case's own number
 	weddings int     // how many weddings to store
 	rooms    int     // how many channels edge-rooms opens
 	size     float64 // the factor for the size and the load; see -size
@@ -66,46 +66,46 @@ func (b *bench) sectionContext() context.Context {
 
 // node is a wedsync process under measurement.
 type node struct {
-	*nodeproc.Node
+	*rig.Node
 	*bench
-	cfg nodeproc.Config
-	api *nodeproc.Client
-	up  time.Duration // from its start until it was ready
+	cluster *rig.Cluster
+	up      time.Duration // from its start until it was ready
 }
 
-// start starts a node with an empty store and without ClickHouse, and waits until it is ready.
-func (b *bench) start(more ...string) *node {
-	n := b.launch(more...)
-	n.await()
-	return n
-}
+// start starts a single node, and waits until it is ready.
+func (b *bench) start() *node { return b.startCluster(1)[0] }
 
 // onNode returns a measurement that runs on a new node.
 func onNode(measure func(*node) []row) func(*bench) []row {
 	return func(b *bench) []row { return measure(b.start()) }
 }
 
-// launch starts a node without waiting for it to be ready. The scope stops the node and removes its data.
-func (b *bench) launch(more ...string) *node {
-	flags := []string{"--clickhouse", "off", "--log-level", "error", "--insecure", "--set", "delivery.allowPrivate=127.0.0.0/8"}
-	cfg := nodeproc.Config{
-		Binary: b.binary, Dir: b.tempDir(), Addr: must.Get(nodeproc.FreeAddress()), Flags: slices.Concat(flags, b.flags, more), Env: b.env, Stderr: os.Stderr,
+// startCluster starts nodes with empty stores and without ClickHouse, and waits until they are ready. The scope kills them,
+// and removes their data.
+func (b *bench) startCluster(cores int) (nodes []*node) {
+	flags := append([]string{"--clickhouse", "off", "--log-level", "error", "--insecure"}, b.flags...)
+	c := must.Get(rig.New(rig.Config{Binary: b.binary, Cores: cores, Flags: flags, Env: b.env, Stderr: os.Stderr}))
+	b.Cleanup(func() { _ = c.Close() })
+	for _, n := range c.Nodes {
+		must.Do(n.Launch())
+		nodes = append(nodes, &node{Node: n, bench: b, cluster: c})
 	}
-	n := &node{Node: must.Get(nodeproc.Start(cfg)), bench: b, cfg: cfg}
-	b.Cleanup(func() { _ = n.stop() })
-	return n
+	for _, n := range nodes {
+		n.await()
+	}
+	return nodes
 }
 
-// restart starts a stopped node again, with the same address and data.
+// restart starts a node that does not run, on its address and data, and waits until it is ready.
 func (n *node) restart() {
-	n.Node = must.Get(nodeproc.Start(n.cfg))
+	must.Do(n.Launch())
 	n.await()
 }
 
 // await waits until the node is ready.
 func (n *node) await() {
 	must.Do(must.Within(n.Ctx, 30*time.Second, n.Ready))
-	n.up, n.api = time.Since(n.Started()), must.Get(n.Client())
+	n.up = time.Since(n.Process.Started())
 }
 
 // stop stops the node, even if the measurement was cancelled.
@@ -120,8 +120,8 @@ func integration(id, vendor, supplier, address string) event.Integration {
 
 // connectWebhook adds a generic webhook integration, and a mapping that sends it the channels of its supplier.
 func (n *node) connectWebhook(in event.Integration, quiet *event.QuietHours) {
-	must.Do(n.api.Connect(n.Ctx, in, event.Secrets{"signing": {event.SecretOf(signing)}}))
-	must.Do(n.api.Map(n.Ctx, event.Mapping{ID: in.ID, Pattern: "supplier:dashboard:" + in.ID + ":**", Targets: []event.Target{{Integration: in.ID, QuietHours: quiet}}}))
+	must.Do(n.API.Connect(n.Ctx, in, event.Secrets{"signing": {event.SecretOf(signing)}}))
+	must.Do(n.API.Map(n.Ctx, event.Mapping{ID: in.ID, Pattern: "supplier:dashboard:" + in.ID + ":**", Targets: []event.Target{{Integration: in.ID, QuietHours: quiet}}}))
 }
 
 // connectAll adds count integrations that deliver to v, and maps their suppliers' channels to them.
@@ -133,7 +133,7 @@ func (n *node) connectAll(v *vendor, count int) {
 
 // connect adds an integration that delivers to address. It belongs to the supplier with the same ID.
 func (n *node) connect(id, address string) {
-	must.Do(n.api.Connect(n.Ctx, integration(id, "studiocloud", id, address), secrets()))
+	must.Do(n.API.Connect(n.Ctx, integration(id, "studiocloud", id, address), secrets()))
 }
 
 // connectMany adds count integrations, named s0, s1 and so on.
@@ -147,7 +147,7 @@ func secrets() event.Secrets {
 }
 
 func (n *node) mapAll() {
-	must.Do(n.api.Map(n.Ctx, event.Mapping{ID: "all", Pattern: "supplier:dashboard:{supplierId}:**", Targets: []event.Target{{Category: event.PhotographyCRM}}}))
+	must.Do(n.API.Map(n.Ctx, event.Mapping{ID: "all", Pattern: "supplier:dashboard:{supplierId}:**", Targets: []event.Target{{Category: event.PhotographyCRM}}}))
 }
 
 const notes = "Grandmother Odile needs step-free access. The ceremony begins an hour later, since the registrar is held up. " +
@@ -168,24 +168,25 @@ func messageBody(id, couple string) string {
 
 // publish appends an event for a supplier.
 func (n *node) publish(supplier, lane, id string) {
-	must.Do(n.api.Publish(n.Ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(supplier+":"+lane, id))))
+	must.Do(n.API.Publish(n.Ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(supplier+":"+lane, id))))
 }
 
 // get returns the body of a successful response.
 func (n *node) get(path string) string {
-	return string(must.Get(n.api.Send(n.Ctx, http.MethodGet, path, nil)))
+	return string(must.Get(n.API.Send(n.Ctx, http.MethodGet, path, nil)))
 }
 
 // call sends a request to the node's API. in and out may be nil.
 func (n *node) call(method, path string, in, out any) {
-	must.Do(n.api.Call(n.Ctx, method, path, in, out))
+	must.Do(n.API.Call(n.Ctx, method, path, in, out))
 }
 
-// metric returns the value of a metric without labels.
-func (n *node) metric(name string) (value float64) {
-	_, rest, _ := strings.Cut(n.get("/metrics"), "\n"+name+" ")
-	if _, err := fmt.Sscan(rest, &value); err != nil {
-		must.Failf("read the metric %s: %w", name, err)
+// metric returns the value of a metric, which the node must export.
+func (n *node) metric(name string) float64 {
+	value, found, err := n.Metric(n.Ctx, name)
+	must.Do(err)
+	if !found {
+		must.Failf("%s exports no metric %s", n.Name, name)
 	}
 	return value
 }

@@ -77,7 +77,7 @@ func (n *node) openOffice(sink *mailSink) *office {
 
 // work takes a step for count weddings. The effort includes all that follows, until no mail has arrived for two seconds.
 func (o *office) work(count int, step func(o *office, wedding int)) effort {
-	cpu, mails, connections := cpuOf(o.PID()), o.sink.mails.Load(), o.sink.connections.Load()
+	cpu, mails, connections := cpuOf(o.PID()), o.sink.mails.Load(), o.sink.Connections()
 	for i := range count {
 		step(o, i)
 	}
@@ -85,7 +85,7 @@ func (o *office) work(count int, step func(o *office, wedding int)) effort {
 		seen = o.sink.mails.Load()
 		o.Sleep(2 * time.Second)
 	}
-	return effort{cpuOf(o.PID()) - cpu, o.sink.mails.Load() - mails, o.sink.connections.Load() - connections}
+	return effort{cpuOf(o.PID()) - cpu, o.sink.mails.Load() - mails, o.sink.Connections() - connections}
 }
 
 func (o *office) edit(method string, wedding int, part string, body map[string]any) {
@@ -137,7 +137,7 @@ func (o *office) importSeason(rows int) {
 	var report struct {
 		DryRun bool `json:"dryRun"`
 	}
-	o.api.HTTP.Timeout = longest
+	o.API.HTTP.Timeout = longest
 	o.call(http.MethodPost, "/api/imports", map[string]any{"file": file, "timeZone": "Europe/Paris"}, &report)
 	if report.DryRun {
 		must.Failf("the import has stopped at a mistake or a question")

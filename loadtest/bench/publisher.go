@@ -1,21 +1,15 @@
 package main
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
-	"net"
 	"strconv"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // target is a process that takes events by HTTP and delivers them to a vendor.
@@ -28,46 +22,23 @@ type target struct {
 
 // target returns the node's current process as a target.
 func (n *node) target() target {
-	return target{pid: n.PID(), addr: n.cfg.Addr, key: n.api.Key, body: eventBody}
+	return target{pid: n.PID(), addr: n.Addr, key: n.API.Key, body: eventBody}
 }
 
 // publisher is one HTTP connection to a target. It publishes one event at a time.
 type publisher struct {
 	target
-	conn net.Conn // nil until dial succeeds, and after close
-	in   *bufio.Reader
-	out  bytes.Buffer
+	rig.Conn
 }
 
-func (p *publisher) dial() (err error) {
-	p.conn, err = net.Dial("tcp", p.addr) //nolint:noctx // loopback
-	p.in = bufio.NewReader(p.conn)
-	return err
-}
-
-func (p *publisher) close() {
-	if p.conn != nil {
-		_ = p.conn.Close()
-		p.conn = nil
-	}
+// newPublisher returns a publisher that connects when it is first used. The caller must close it.
+func (t target) newPublisher() *publisher {
+	return &publisher{t, rig.Conn{Addr: t.addr, Key: t.key}}
 }
 
 func (p *publisher) publish(supplier, lane, id string) error {
-	body := p.body(supplier+":"+lane, id)
-	p.out.Reset()
-	fmt.Fprintf(&p.out, "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
-		cmp.Or(p.path, "/api/channels/supplier:dashboard:"+supplier+":"+lane+"/publish"), p.addr, p.key, len(body), body)
-	if _, err := p.conn.Write(p.out.Bytes()); err != nil {
-		return err
-	}
-	m, err := readMessage(p.in)
-	if errors.Is(err, io.EOF) {
-		err = io.ErrUnexpectedEOF
-	}
-	if err == nil && !bytes.HasPrefix(m.start, []byte("HTTP/1.1 20")) { // 202, or 200 for a duplicate
-		err = fmt.Errorf("publishing %s: %s", id, m.start)
-	}
-	return err
+	channel := supplier + ":" + lane
+	return p.Post(cmp.Or(p.path, "/api/channels/supplier:dashboard:"+channel+"/publish"), p.body(channel, id))
 }
 
 // channelOf chooses the channel of event i.
@@ -77,9 +48,9 @@ type channelOf func(i int) (supplier, lane string)
 func (b *bench) flood(connections int, targets []target, prefix string, count int, to channelOf) {
 	var next atomic.Int64
 	b.Parallel(connections, connections, func(c int) {
-		p := &publisher{target: targets[c%len(targets)]}
-		must.Do(p.dial())
-		defer p.close()
+		p := targets[c%len(targets)].newPublisher()
+		must.Do(p.Dial())
+		defer p.Close()
 		for i := int(next.Add(1)); i <= count && b.Ctx.Err() == nil; i = int(next.Add(1)) {
 			supplier, lane := to(i)
 			must.Do(p.publish(supplier, lane, prefix+strconv.Itoa(i)))
@@ -91,21 +62,12 @@ func (b *bench) flood(connections int, targets []target, prefix string, count in
 // scheduled time.
 func (b *bench) atRate(rate, count int, call func(i int, due time.Time)) latency.Samples {
 	took := make(latency.Samples, count)
-	var calls sync.WaitGroup
-	begun := time.Now()
-	for i := range count {
-		due := begun.Add(time.Duration(i) * time.Second / time.Duration(rate))
-		if wait := time.Until(due); wait > 0 && nodeproc.Sleep(b.Ctx, wait) != nil {
-			break
-		}
-		calls.Go(func() {
-			b.Try(func() {
-				call(i, due)
-				took[i] = time.Since(due)
-			})
+	rig.OpenLoop(b.Ctx, rig.Steady(rate, count), func(i int, due time.Time) {
+		b.Try(func() {
+			call(i, due)
+			took[i] = time.Since(due)
 		})
-	}
-	calls.Wait()
+	})
 	must.Do(b.Ctx.Err())
 	return took
 }
@@ -115,12 +77,12 @@ func (b *bench) schedule(t target, prefix string, rate, count int, to channelOf)
 	free := make(chan *publisher, windowConnections)
 	defer func() {
 		for len(free) > 0 {
-			(<-free).close()
+			(<-free).Close()
 		}
 	}()
 	for range windowConnections {
-		p := &publisher{target: t}
-		must.Do(p.dial())
+		p := t.newPublisher()
+		must.Do(p.Dial())
 		free <- p
 	}
 	due = make([]time.Time, count)

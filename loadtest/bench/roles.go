@@ -36,7 +36,7 @@ func (c roleCluster) pids() []int {
 // roles measures what each role costs in a cluster of three core nodes, a worker and an edge node.
 func roles(b *bench) []row {
 	s, cores := newInstallation(b.scaled(rolesChannels), b.startVendor()), b.startTrio()
-	worker, edge := b.join(cores[0], "worker", "worker"), b.join(cores[0], "edge", "edge")
+	worker, edge := cores.join("worker", "worker"), cores.join("edge", "edge")
 	s.connect(cores[0])
 	cores[0].mapAll()
 	leader := cores.leader()
@@ -85,7 +85,7 @@ func (c roleCluster) events(s *installation, rate int) []row {
 // streamBytes returns the size of the files of each of the node's streams.
 func (n *node) streamBytes() map[string]int64 {
 	sizes := map[string]int64{}
-	must.Do(filepath.WalkDir(n.cfg.Dir, func(path string, d fs.DirEntry, err error) error {
+	must.Do(filepath.WalkDir(n.Dir, func(path string, d fs.DirEntry, err error) error {
 		if _, inStream, ok := strings.Cut(path, "/streams/"); ok && err == nil && !d.IsDir() {
 			var info fs.FileInfo
 			if info, err = d.Info(); err == nil {

@@ -133,8 +133,9 @@ func (b *bench) startSeason(channels int) seasonRun {
 	s.fill(n)
 	n.mapAll()
 	must.Do(n.Stop(b.Ctx))
-	n.cfg.Flags = append(n.cfg.Flags, "--set", "log.syncAlways=true", "--clickhouse", "embedded")
+	n.AddFlags("--set", "log.syncAlways=true", "--clickhouse", "embedded")
 	n.restart()
+	b.Cleanup(func() { _ = n.stop() }) // after a kill, its ClickHouse could write while the data is removed
 	b.Until("the recorder has connected to ClickHouse", 500*time.Millisecond, func() bool {
 		return strings.Contains(n.get("/metrics"), "\nwedsync_recorder_connected 1\n") // the metric does not exist before that
 	})

@@ -29,7 +29,7 @@ func (b *bench) layoutCost(workers int) []row {
 		pids = append(pids, n.PID())
 	}
 	for i := range workers {
-		pids = append(pids, b.join(cores[0], "worker-"+strconv.Itoa(i+1), "worker").PID())
+		pids = append(pids, cores.join("worker-"+strconv.Itoa(i+1), "worker").PID())
 	}
 	cluster := b.webhookSide(integrations, cores...)
 	sides := []*side{broadcasting(b.webhookSide(integrations, single), timelineBody), broadcasting(cluster, timelineBody)}
@@ -70,9 +70,9 @@ func quietChange(b *bench) []row {
 	took := make([]latency.Samples, len(sides))
 	takeRounds(b.scaled(changes), sides, func(i, turn int) {
 		b.Sleep(pause)
-		p := &publisher{target: sides[i].targets[0]}
-		must.Do(p.dial())
-		defer p.close()
+		p := sides[i].targets[0].newPublisher()
+		must.Do(p.Dial())
+		defer p.Close()
 		calls := sides[i].vendor.taken.Load() + changeSuppliers
 		took[i] = append(took[i], timed(func() {
 			must.Do(p.publish("", "", prefixOf(turn)+strconv.Itoa(turn*changeWeddings)))

@@ -21,7 +21,7 @@ import (
 
 // webhooks sends 1,000 signed webhooks a second, and measures the time until each event is stored durably.
 func webhooks(n *node) []row {
-	must.Do(n.api.Connect(n.Ctx, event.Integration{
+	must.Do(n.API.Connect(n.Ctx, event.Integration{
 		ID: "venue", Vendor: "venuemaster", Settings: json.RawMessage(`{"url":"http://127.0.0.1:1"}`), Channel: "couple:updates:{coupleId}",
 		Limits: event.Limits{WebhooksPerHour: 1_000_000},
 	}, secrets()))
@@ -41,12 +41,12 @@ func (n *node) sendWebhook(signer *standardwebhooks.Webhook, id string) {
 	now := time.Now()
 	body := fmt.Sprintf(`{"type":"capacity.changed","timestamp":%q,"data":{"venue_id":"ven_1","client_id":"c7","capacity":90,`+
 		`"reason":"<b>Fire inspection</b>: the west door stays closed"}}`, now.UTC().Format(time.RFC3339))
-	req := must.Get(http.NewRequestWithContext(n.Ctx, http.MethodPost, n.api.URL+"/api/webhooks/venuemaster/venue", strings.NewReader(body)))
+	req := must.Get(http.NewRequestWithContext(n.Ctx, http.MethodPost, n.API.URL+"/api/webhooks/venuemaster/venue", strings.NewReader(body)))
 	req.Header = http.Header{
 		"Content-Type": {"application/json"}, "Webhook-Id": {id},
 		"Webhook-Timestamp": {strconv.FormatInt(now.Unix(), 10)}, "Webhook-Signature": {must.Get(signer.Sign(id, now, []byte(body)))},
 	}
-	resp := must.Get(n.api.HTTP.Do(req))
+	resp := must.Get(n.API.HTTP.Do(req))
 	defer func() { _ = resp.Body.Close() }()
 	must.Get(io.Copy(io.Discard, resp.Body)) // drain the body so that the connection is reused
 	if resp.StatusCode != http.StatusAccepted {
@@ -82,14 +82,16 @@ func notification(n *node) []row {
 	for _, v := range four {
 		in, secrets := v.Integration(v.Name())
 		in.Limits = event.Limits{PerSecond: 1000, Burst: 1000, PerRecipient: event.Duration(time.Millisecond)} // keep the vendors' rate limits out of the result
-		must.Do(n.api.Connect(n.Ctx, in, secrets))
+		must.Do(n.API.Connect(n.Ctx, in, secrets))
 		m.Targets = append(m.Targets, event.Target{Integration: in.ID})
 	}
-	must.Do(n.api.Map(n.Ctx, m))
+	must.Do(n.API.Map(n.Ctx, m))
 	const warm, events = 50, 1_000
+	year := time.Now().Year() + 1
 	took := timings(warm+events, func(i int) {
-		body := fmt.Sprintf(`{"id":"n%d","type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill"}}`, i)
-		must.Do(n.api.Publish(n.Ctx, "supplier:dashboard:42", []byte(body)))
+		body := fmt.Sprintf(`{"id":"n%d","type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"%d-06-12T16:00:00+02:00",
+			"venue":"Old Mill","notes":"No flash"}}`, i, year) // without a note, the CRM would get only the first
+		must.Do(n.API.Publish(n.Ctx, "supplier:dashboard:42", []byte(body)))
 		must.Do(must.Within(n.Ctx, 10*time.Second, func(ctx context.Context) error { return taken.await(ctx, int64((i+1)*len(four))) }))
 	})[warm:]
 	return []row{{"published to delivered at CRM, WhatsApp, Slack and email, p99", took.Percentile(99).String(), "< 100 ms"}}

@@ -34,10 +34,10 @@ const dials = 256
 // dial opens a connection, subscribes, and keeps reading until ctx is done or the node hangs up. more holds extra JSON
 // fields for the subscribe command. If poller is nil, the subscriber reads in its own goroutine.
 func (n *node) dial(ctx context.Context, channel, more string, poller *poller, take func(reply []byte)) *subscriber {
-	conn := must.Get(new(net.Dialer).DialContext(ctx, "tcp", n.cfg.Addr)).(*net.TCPConn) //nolint:errcheck // a TCP dial returns this type
+	conn := must.Get(new(net.Dialer).DialContext(ctx, "tcp", n.Addr)).(*net.TCPConn) //nolint:errcheck // a TCP dial returns this type
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
 	must.Get(fmt.Fprintf(conn, "GET /connection/websocket HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
-		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", n.cfg.Addr))
+		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", n.Addr))
 	resp := must.Get(http.ReadResponse(bufio.NewReaderSize(conn, 1<<10), nil)) // the server sends nothing more until it gets a command
 	if resp.StatusCode != http.StatusSwitchingProtocols {
 		must.Failf("the node responded with %s", resp.Status)

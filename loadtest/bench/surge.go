@@ -9,7 +9,6 @@ import (
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/internal/surge"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // -size scales these. Nodes that refuse nothing need 40 s to recover from the threefold surge, and 54 s from the tenfold one.
@@ -60,18 +59,12 @@ type surgeCluster struct {
 }
 
 func (b *bench) startSurgeCluster(nodes int) *surgeCluster {
-	s := &surgeCluster{bench: b}
-	if nodes == 1 {
-		s.nodes = []*node{b.start()}
-	} else {
-		s.nodes = b.startTrio()
-	}
+	s := &surgeCluster{bench: b, nodes: b.startCluster(nodes)}
 	cfg := surge.Config{Name: "surge", Weddings: max(1, b.scaled(surgeWeddings))}
 	for _, n := range s.nodes {
-		cfg.Nodes = append(cfg.Nodes, n.api)
-		b.Cleanup(func() { n.Kill() }) // a graceful stop would wait for a backlog
+		cfg.Nodes = append(cfg.Nodes, n.API)
 	}
-	s.load = surge.Start(b.Ctx, cfg)
+	s.load = surge.Start(cfg)
 	b.Cleanup(s.load.Close)
 	s.load.Populate(b.Ctx)
 	return s
@@ -120,7 +113,7 @@ func (s *surgeCluster) withoutLeader(c surgeCase, plan surge.Plan) []row {
 		s.Sleep(plan.Lasts / 2)
 		leader.Kill()
 		s.Sleep(leaderAway)
-		leader.Node = must.Get(nodeproc.Start(leader.cfg))
+		must.Do(leader.Launch())
 	})
 	if !s.behind {
 		leader.await()

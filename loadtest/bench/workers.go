@@ -29,7 +29,7 @@ func workers(b *bench) (rows []row) {
 	var one float64
 	for _, count := range []int{1, 2, 4} {
 		for len(running) < count {
-			running = append(running, b.join(cores[0], "w"+strconv.Itoa(len(running)+1), "worker"))
+			running = append(running, cores.join("w"+strconv.Itoa(len(running)+1), "worker"))
 		}
 		for _, n := range running {
 			n.await() // until it owns its shards

@@ -265,7 +265,7 @@ func (b *bystander) checkBlame() {
 	}
 }
 
-// explainFailure logs her requests, her health reports and the nodes' last lines, if the test has failed.
+// explainFailure logs her requests and her health reports, if the test has failed.
 func (b *bystander) explainFailure() {
 	if !b.t.Failed() {
 		return
@@ -276,7 +276,7 @@ func (b *bystander) explainFailure() {
 	}
 	var health json.RawMessage
 	b.read(b.supplier, "/api/integrations/health", &health)
-	b.t.Logf("her health reports: %s\nthe nodes' logs:\n%s", health, b.logs())
+	b.t.Logf("her health reports: %s", health)
 }
 
 func describe(h event.Health) string {

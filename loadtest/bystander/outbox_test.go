@@ -5,6 +5,7 @@ import (
 	"os/exec"
 
 	"github.com/wedsync/wedsync/loadtest/pgtest"
+	"github.com/wedsync/wedsync/loadtest/rig/rigtest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -15,7 +16,7 @@ func (s *stage) startDatabase() string {
 	s.database, err = pgtest.Start(s.ctx, "../..", nil)
 	s.must(err)
 	s.t.Cleanup(func() { s.database.Close() })
-	schema, err := exec.CommandContext(s.ctx, s.program(), "outbox", "init").Output()
+	schema, err := exec.CommandContext(s.ctx, rigtest.Binary(s.t), "outbox", "init").Output()
 	s.must(err)
 	s.must(s.execute(string(schema)))
 	return "outbox.dsn=" + s.database.DSN("postgres", pgtest.ServerPort)

@@ -2,10 +2,11 @@ package bystander_test
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -39,15 +40,21 @@ func (s *stage) beginToHang() trouble {
 
 // healthyHosts sends a note to each of many hosts, which all keep their connections open.
 func (s *stage) healthyHosts(count int) trouble {
-	ids := s.connect("healthy", count, func(id string, _ int) (event.Integration, event.Secrets) {
-		host := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-			if r.Method == http.MethodPost {
-				s.sent.Add(1)
-			}
-		}))
-		s.t.Cleanup(host.Close)
-		return webhookAt(id, host.Listener.Addr().String())
-	})
+	var hosts rig.Sink
+	s.t.Cleanup(hosts.Close)
+	receive := func(c *rig.Call) int {
+		if c.Method == http.MethodPost {
+			s.sent.Add(1)
+		}
+		return http.StatusOK
+	}
+	addresses := make([]string, count)
+	for i := range addresses {
+		url, err := hosts.Webhooks(receive)
+		s.must(err)
+		addresses[i] = strings.TrimPrefix(url, "http://")
+	}
+	ids := s.connect("healthy", count, func(id string, i int) (event.Integration, event.Secrets) { return webhookAt(id, addresses[i]) })
 	s.burst(s.stranger, ids, notes{count: 1})
 	return trouble{active: func() bool { return int(s.sent.Load()) >= count }}
 }

@@ -1,14 +1,9 @@
 package bystander_test
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/base64"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,6 +16,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/pgtest"
+	"github.com/wedsync/wedsync/loadtest/rig"
+	"github.com/wedsync/wedsync/loadtest/rig/rigtest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -35,8 +32,7 @@ type object = map[string]any
 type stage struct {
 	t     *testing.T
 	ctx   context.Context
-	dir   string
-	nodes []*nodeproc.Node
+	nodes []*rig.Node
 
 	database *pgtest.Database // nil unless the row uses the outbox
 
@@ -55,7 +51,7 @@ type stage struct {
 
 func newStage(t *testing.T, nodes int, d disturbance) *stage {
 	t.Helper()
-	s := &stage{t: t, ctx: t.Context(), dir: t.TempDir()}
+	s := &stage{t: t, ctx: t.Context()}
 	s.mailbox = s.newFeed("edits in her mailbox", editMark)
 	t.Cleanup(s.goroutines.Wait) // after the nodes have closed their connections
 	settings := d.settings
@@ -72,13 +68,11 @@ func newStage(t *testing.T, nodes int, d disturbance) *stage {
 	}
 	s.startNodes(nodes, prefix, settings)
 
-	var err error
-	s.admin, err = s.nodes[0].Client()
-	s.must(err)
-	t.Cleanup(s.admin.Close)
+	s.admin = s.nodes[0].API
 	s.product = s.newKey(object{"name": "product", "scopes": []string{"channels:publish"}})
 	s.stranger = s.newKey(object{"name": "stranger", "scopes": []string{"channels:publish"}})
 
+	var err error
 	s.mail, err = vendors.StartEmail(s.ctx, vendors.Config{Keep: 1, Notify: s.receiveMail})
 	s.must(err)
 	t.Cleanup(func() { s.mail.Close() })
@@ -87,70 +81,23 @@ func newStage(t *testing.T, nodes int, d disturbance) *stage {
 	return s
 }
 
-func (s *stage) program() string {
-	binary := cmp.Or(os.Getenv("WEDSYNC_BINARY"), "../../bin/wedsync")
-	if _, err := os.Stat(binary); err != nil {
-		s.t.Fatalf("%v; run make build, or set WEDSYNC_BINARY to an absolute path", err)
-	}
-	return binary
-}
-
 func (s *stage) startNodes(count int, prefix, settings []string) {
-	flags := []string{"--insecure", "--clickhouse", "off", "--log-level", "warn"}
 	usual := []string{
-		"delivery.allowPrivate=127.0.0.0/8", "portal.url=https://sync.example.com", "portal.accounts=" + account,
+		"portal.url=https://sync.example.com", "portal.accounts=" + account,
 		"owners.messagesPerDay=100000", // the bystander gets several mails a second
 	}
+	if count > 1 {
+		usual = append(usual, "log.shards=12", "cluster.probeInterval=2s") // a node that lacks CPU time must not be taken for dead
+	}
+	flags := []string{"--insecure", "--clickhouse", "off", "--log-level", "warn"}
 	for _, setting := range slices.Concat(usual, settings) {
 		flags = append(flags, "--set", setting)
 	}
-	for i, own := range s.clusterFlags(count) {
-		name := fmt.Sprintf("node-%d", i+1)
-		log, err := os.Create(filepath.Join(s.dir, name+".log"))
-		s.must(err)
-		n, err := nodeproc.Start(nodeproc.Config{
-			Binary: s.program(), Prefix: prefix, Dir: filepath.Join(s.dir, name), Stderr: log, Isolated: true,
-			Flags: slices.Concat(flags, own, []string{"--name", name}),
-		})
-		log.Close() // the process has its own descriptor
-		s.must(err)
-		s.t.Cleanup(n.Kill)
-		s.nodes = append(s.nodes, n)
-	}
+	s.nodes = rigtest.New(s.t, rig.Config{Binary: rigtest.Binary(s.t), Cores: count, NameFormat: "node-%d", Flags: flags, Isolated: true}).Nodes
 	for _, n := range s.nodes {
-		s.await("a node to be ready", func() bool {
-			select {
-			case <-n.Done():
-				s.t.Fatalf("a node has exited:\n%s", s.logs())
-			default:
-			}
-			return n.CheckReady(s.ctx) == nil
-		})
+		n.Prefix = prefix
 	}
-}
-
-// clusterFlags returns the flags with which each node joins the others.
-func (s *stage) clusterFlags(count int) [][]string {
-	flags := make([][]string, count)
-	if count == 1 {
-		return flags
-	}
-	key := make([]byte, 32)
-	rand.Read(key)
-	binds := make([]string, count)
-	for i := range binds {
-		var err error
-		binds[i], err = nodeproc.FreeBind()
-		s.must(err)
-	}
-	for i, bind := range binds {
-		flags[i] = []string{
-			"--bind", bind, "--join", strings.Join(binds, ","), "--cluster-key", base64.StdEncoding.EncodeToString(key),
-			"--set", "log.shards=12",
-			"--set", "cluster.probeInterval=2s", // a node that lacks CPU time must not be taken for dead
-		}
-	}
-	return flags
+	rigtest.Start(s.ctx, s.t, s.nodes...)
 }
 
 // newKey creates an API key, and returns a client that uses it.
@@ -231,13 +178,13 @@ func (s *stage) checkLogs() {
 }
 
 func (s *stage) logs() string {
-	var all []byte
-	for i := range s.nodes {
-		log, err := os.ReadFile(filepath.Join(s.dir, fmt.Sprintf("node-%d.log", i+1)))
+	var all strings.Builder
+	for _, n := range s.nodes {
+		log, err := n.Log()
 		s.must(err)
-		all = append(all, log...)
+		all.WriteString(log)
 	}
-	return string(all)
+	return all.String()
 }
 
 // call sends a request as the admin.

@@ -50,7 +50,7 @@ func fillDisk(s *stage) []int {
 	stop := s.repeat(func(context.Context) { s.disks[i].fill() })
 	return s.holdFault([]int{i}, func() {
 		stop()
-		if s.nodes[i].CheckReady(s.Ctx) == nil {
+		if s.nodes[i].Process.CheckReady(s.Ctx) == nil {
 			s.problemf("%s reports ready although its disk is full", nodeName(i))
 		}
 		s.disks[i].unfill()
@@ -62,9 +62,9 @@ func dependOn(node int) fault {
 	return fault{name: "depend on " + nodeName(node), inOrder: true, bound: inTime, run: func(s *stage) []int {
 		others := without(s.allCores(), node)[:s.cores/2]
 		for _, i := range others {
-			s.stopNode(s.nodes[i], nodeName(i))
+			s.stopNode(s.nodes[i])
 		}
-		wedding := weddingRegister(s.clients[node], fmt.Sprintf("quorum-%d", len(s.windows)))
+		wedding := weddingRegister(s.nodes[node].API, fmt.Sprintf("quorum-%d", len(s.windows)))
 		if err := wedding.write(s.Ctx, 1); err != nil {
 			s.problemf("no wedding can be saved while the log depends on %s: %v", nodeName(node), err)
 		}

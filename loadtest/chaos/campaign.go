@@ -157,7 +157,7 @@ func (s *stage) judge(finished bool) (err error) {
 		rows, err = s.database.rows(s.Ctx, s.deliveries())
 	}
 	for _, r := range s.results {
-		r.history, r.Strange = r.load.history(s.windows), slices.Concat(r.load.strange, s.strange)
+		r.history, r.Strange = r.load.history(s.windows), slices.Concat(r.load.ledger.Notes(), s.strange)
 		if rows != nil {
 			r.history.Rows = []checker.Row{}
 			for ch := range allChannels {

@@ -3,14 +3,13 @@ package main
 import (
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 func TestWrongArguments(t *testing.T) {
@@ -35,18 +34,20 @@ func TestWrongArguments(t *testing.T) {
 
 func TestRoles(t *testing.T) {
 	t.Parallel()
-	up := func(name, log string, shards ...int) member { return member{name, "up", log, shards, "", 0} }
+	up := func(name, log string, shards ...int) rig.Member {
+		return rig.Member{Name: name, State: "up", Log: log, Shards: shards}
+	}
 	for name, c := range map[string]struct {
-		members []member
+		members []rig.Member
 		want    [3]int // leader, owner and bystander
 		says    string
 	}{
-		"all there":         {[]member{up("n1", "replica", 1), up("n2", "leader", 2, 3, 4), up("n3", "replica", 5, 6)}, [3]int{1, 2, 0}, ""},
-		"nobody leads":      {[]member{up("n1", "replica", 1), up("n2", "unknown"), up("n3", "replica", 5, 6)}, [3]int{}, "no node leads the log"},
-		"one is away":       {[]member{up("n1", "leader"), {"n2", "missing", "offline", nil, "", 0}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
-		"one is draining":   {[]member{up("n1", "leader"), {"n2", "draining", "replica", nil, "", 0}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
-		"one was there":     {[]member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {"n4", "missing", "offline", nil, "", 0}}, [3]int{2, 0, 1}, ""},
-		"another one leads": {[]member{up("n1", "replica"), up("n2", "replica"), up("n3", "replica"), up("n4", "leader")}, [3]int{}, "no node leads the log"},
+		"all there":         {[]rig.Member{up("n1", "replica", 1), up("n2", "leader", 2, 3, 4), up("n3", "replica", 5, 6)}, [3]int{1, 2, 0}, ""},
+		"nobody leads":      {[]rig.Member{up("n1", "replica", 1), up("n2", "unknown"), up("n3", "replica", 5, 6)}, [3]int{}, "no node leads the log"},
+		"one is away":       {[]rig.Member{up("n1", "leader"), {Name: "n2", State: "missing", Log: "offline"}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one is draining":   {[]rig.Member{up("n1", "leader"), {Name: "n2", State: "draining", Log: "replica"}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one was there":     {[]rig.Member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {Name: "n4", State: "missing", Log: "offline"}}, [3]int{2, 0, 1}, ""},
+		"another one leads": {[]rig.Member{up("n1", "replica"), up("n2", "replica"), up("n3", "replica"), up("n4", "leader")}, [3]int{}, "no node leads the log"},
 	} {
 		got, err := topology{cores: 3}.rolesOf(c.members)
 		if c.says == "" && (err != nil || [3]int{got.leader, got.owner, got.bystander} != c.want) {
@@ -60,21 +61,24 @@ func TestRoles(t *testing.T) {
 
 func TestHealthAndDisturbances(t *testing.T) {
 	t.Parallel()
-	before := []member{{"n1", "up", "replica", []int{1, 2}, "noon", 0}}
+	n1 := func(state, log string, shards []int, started string, lag int) rig.Member {
+		return rig.Member{Name: "n1", State: state, Log: log, Shards: shards, StartedAt: started, Lag: lag}
+	}
+	before := []rig.Member{n1("up", "replica", []int{1, 2}, "noon", 0)}
 	for _, c := range []struct {
-		now                member
+		now                rig.Member
 		healthy, disturbed bool
 	}{
-		{member{"n1", "up", "leader", []int{1, 2}, "noon", 0}, true, false},
-		{member{"n1", "up", "behind", []int{1, 2}, "noon", 3}, true, false},
-		{member{"n1", "up", "behind", []int{1, 2}, "noon", 100}, false, false},
-		{member{"n1", "failed", "replica", []int{1, 2}, "noon", 0}, false, true},
-		{member{"n1", "up", "replica", []int{1}, "noon", 0}, true, true},
-		{member{"n1", "up", "replica", nil, "noon", 0}, false, true},
-		{member{"n1", "up", "replica", []int{1, 2}, "night", 0}, true, true},
-		{member{}, false, true},
+		{n1("up", "leader", []int{1, 2}, "noon", 0), true, false},
+		{n1("up", "behind", []int{1, 2}, "noon", 3), true, false},
+		{n1("up", "behind", []int{1, 2}, "noon", 100), false, false},
+		{n1("failed", "replica", []int{1, 2}, "noon", 0), false, true},
+		{n1("up", "replica", []int{1}, "noon", 0), true, true},
+		{n1("up", "replica", nil, "noon", 0), false, true},
+		{n1("up", "replica", []int{1, 2}, "night", 0), true, true},
+		{rig.Member{}, false, true},
 	} {
-		now := []member{c.now}
+		now := []rig.Member{c.now}
 		if got := (topology{cores: 1}).healthy(now); got != c.healthy {
 			t.Errorf("%v: healthy is %v", c.now, got)
 		}
@@ -165,19 +169,5 @@ func TestTable(t *testing.T) {
 	var none strings.Builder
 	if err := writeTable(&none, nil); err != nil || none.Len() > 0 {
 		t.Errorf("%q, %v without a round", none.String(), err)
-	}
-}
-
-// The clock fault patches the source of time.Now, so that source must match this Go version.
-func TestClockPatchMatchesGoSource(t *testing.T) {
-	t.Parallel()
-	testkit.Integration(t)
-	root, err := exec.CommandContext(t.Context(), "go", "env", "GOROOT").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	source, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "src", "time", "time.go"))
-	if err != nil || strings.Count(string(source), rightNow) != 1 {
-		t.Errorf("time.Now is not as the fault %q knows it, %v", jumpClock, err)
 	}
 }

@@ -5,15 +5,14 @@ import (
 	"maps"
 	"net/url"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
 
-	"github.com/wedsync/wedsync/analytics/embedded"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // recordsFor is how long records may take to reach ClickHouse.
@@ -21,17 +20,15 @@ const recordsFor = time.Minute
 
 // database is the nodes' ClickHouse server. It listens on loopback, and the nodes reach it through a proxy.
 type database struct {
-	cfg    embedded.Config
-	server *embedded.Server
+	server *rig.ClickHouse
 	conn   driver.Conn
 	dsn    string // for nodes
 }
 
 func (s *stage) openDatabase() {
 	d := &s.database
-	d.cfg.Dir = filepath.Join(s.dir, "clickhouse")
-	d.server = must.Get(embedded.Start(s.Ctx, d.cfg))
-	s.Cleanup(func() { _ = must.Within(context.Background(), 20*time.Second, d.server.Stop) })
+	d.server = must.Get(rig.StartClickHouse(s.Ctx, filepath.Join(s.dir, "clickhouse")))
+	s.Cleanup(func() { _ = d.server.Close() })
 	at := must.Get(url.Parse(d.server.DSN()))
 	at.Host = s.startProxy(at.Host).Listen
 	d.dsn, d.conn = at.String(), must.Get(history.Open(d.server.DSN()))
@@ -40,14 +37,9 @@ func (s *stage) openDatabase() {
 
 // killDatabase kills ClickHouse with SIGKILL, and restarts it on the same data a few seconds later.
 func killDatabase(s *stage) []int {
-	d := &s.database
-	must.Do(syscall.Kill(d.server.PID(), syscall.SIGKILL))
-	must.Do(d.server.Stop(s.Ctx)) // prevents an immediate automatic restart
+	must.Do(s.database.server.Kill(s.Ctx))
 	s.Sleep(s.seconds(5, 14))
-	before := d.server.DSN()
-	if d.server = must.Get(embedded.Start(s.Ctx, d.cfg)); d.server.DSN() != before {
-		must.Failf("ClickHouse restarted on a different address")
-	}
+	must.Do(s.database.server.Restart(s.Ctx))
 	return nil
 }
 

@@ -24,12 +24,12 @@ func damagePage(s *stage) []int {
 	prefix := fmt.Sprintf("at-risk-%d-", len(s.windows))
 	var weddings []*register
 	for k := range weddingsAtRisk {
-		w := weddingRegister(s.clients[k%s.size()], fmt.Sprint(prefix, k))
+		w := weddingRegister(s.nodes[k%s.size()].API, fmt.Sprint(prefix, k))
 		must.Do(w.advance(s.Ctx))
 		weddings = append(weddings, w)
 	}
 	s.beginWeddingFile(i)
-	s.stopNode(s.nodes[i], nodeName(i))
+	s.stopNode(s.nodes[i])
 	s.disks[i].zeroPageWith(prefix)
 	s.start(i)
 	s.makeLeader(i)
@@ -56,7 +56,7 @@ func (s *stage) beginWeddingFile(node int) {
 		return files[len(files)-1]
 	}
 	before := newest()
-	filler := weddingRegister(s.clients[node], fmt.Sprintf("filler-%d", len(s.windows)))
+	filler := weddingRegister(s.nodes[node].API, fmt.Sprintf("filler-%d", len(s.windows)))
 	err := must.Poll(s.Ctx, time.Minute, 10*time.Millisecond, func(ctx context.Context) (bool, error) {
 		return newest() != before, filler.advance(ctx)
 	})

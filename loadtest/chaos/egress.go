@@ -12,7 +12,7 @@ func (s *stage) busiestCaller() int {
 	calls := map[string]int{} // by node
 	for _, vendor := range slices.Concat(routes(0), routes(1)) {
 		var list struct{ Items []struct{ Node, ID string } }
-		must.Do(s.clients[0].Call(s.Ctx, http.MethodGet, "/api/actors?kind=integration&limit=500&id="+vendor, nil, &list))
+		must.Do(s.nodes[0].API.Call(s.Ctx, http.MethodGet, "/api/actors?kind=integration&limit=500&id="+vendor, nil, &list))
 		for _, actor := range list.Items {
 			if actor.ID == vendor {
 				calls[actor.Node]++

@@ -90,7 +90,7 @@ func killServers(offsets ...int) faultFunc {
 // pauseServer suspends a server with SIGSTOP, for longer than an election timeout.
 func pauseServer(offset int) faultFunc {
 	return func(s *stage) []int {
-		s.suspend(s.servers.Process(s.serverAfterLeader(offset)).PID(), s.seconds(8, 21))
+		must.Do(s.servers.Process(s.serverAfterLeader(offset)).Pause(s.Ctx, s.seconds(8, 21)))
 		return s.all()
 	}
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"slices"
 	"strconv"
-	"syscall"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
@@ -86,12 +85,11 @@ func nothing(s *stage) []int {
 func drainOne(s *stage) []int { return s.replace(s.rng.IntN(s.size())) }
 
 // rollAll replaces all nodes, one after the other.
-func rollAll(s *stage) []int { return s.roll(s.runs, 2*time.Second) }
+func rollAll(s *stage) []int { return s.roll(2 * time.Second) }
 
-// roll replaces each node in turn by one that runs the given binary, and pauses after each.
-func (s *stage) roll(binaries []string, pause time.Duration) []int {
+// roll replaces each node in turn, and pauses after each.
+func (s *stage) roll(pause time.Duration) []int {
 	for i := range s.size() {
-		s.runs[i] = binaries[i]
 		s.replace(i)
 		s.Sleep(pause)
 	}
@@ -127,16 +125,9 @@ func (s *stage) restartLater(hit []int) []int {
 func pauseNode(whom func(roles) int) faultFunc {
 	return func(s *stage) []int {
 		i := whom(s.roles())
-		s.suspend(s.nodes[i].PID(), s.seconds(4, 15))
+		must.Do(s.nodes[i].Pause(s.Ctx, s.seconds(4, 15)))
 		return []int{i}
 	}
-}
-
-// suspend stops a process with SIGSTOP for the given time.
-func (s *stage) suspend(pid int, length time.Duration) {
-	must.Do(syscall.Kill(pid, syscall.SIGSTOP))
-	defer func() { must.Do(syscall.Kill(pid, syscall.SIGCONT)) }()
-	s.Sleep(length)
 }
 
 // cutOffOne partitions a node from the other nodes. Clients and vendors can still reach it.
@@ -219,12 +210,15 @@ func (s *stage) filtered(places []int, input, output []string, length time.Durat
 
 // upgrade performs a rolling upgrade to the binary under test.
 func upgrade(s *stage) []int {
-	return s.roll(slices.Repeat([]string{s.binary}, s.size()), 4*time.Second)
+	for _, n := range s.nodes {
+		n.Binary = s.binary
+	}
+	return s.roll(4 * time.Second)
 }
 
 // replace stops a node gracefully and starts it again. It returns that node, as a fault does.
 func (s *stage) replace(i int) []int {
-	s.stopNode(s.nodes[i], nodeName(i))
+	s.stopNode(s.nodes[i])
 	s.start(i)
 	return []int{i}
 }

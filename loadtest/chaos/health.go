@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // returnWithin is how long a node may take after a repair to be current and to have shards again. A node whose
@@ -33,7 +34,7 @@ func (s *stage) holdFault(hit []int, repair func()) []int {
 
 // checkIncident fails the round unless an unaffected node reports an incident about a node in hit.
 func (s *stage) checkIncident(hit []int) {
-	witness, names := s.clients[without(s.all(), hit...)[0]], nodeNames(hit)
+	witness, names := s.nodes[without(s.all(), hit...)[0]].API, nodeNames(hit)
 	var list struct{ Items []struct{ Kind, Text string } }
 	err := must.Poll(s.Ctx, 5*time.Second, time.Second, func(ctx context.Context) (bool, error) {
 		err := witness.Call(ctx, http.MethodGet, "/api/incidents", nil, &list)
@@ -66,8 +67,8 @@ func (s *stage) awaitHealthy(limit time.Duration) {
 func (s *stage) checkRunning() {
 	for i, n := range s.nodes {
 		select {
-		case <-n.Done():
-			must.Failf("%s has exited with code %d", nodeName(i), n.ExitCode())
+		case <-n.Process.Done():
+			must.Failf("%s has exited with code %d", nodeName(i), n.Process.ExitCode())
 		default:
 		}
 	}
@@ -75,7 +76,7 @@ func (s *stage) checkRunning() {
 
 func (s *stage) checkHealth(ctx context.Context) error {
 	for i, n := range s.nodes {
-		if err := n.CheckReady(ctx); err != nil {
+		if err := n.Process.CheckReady(ctx); err != nil {
 			return fmt.Errorf("%s: %w", nodeName(i), err)
 		}
 	}
@@ -83,7 +84,7 @@ func (s *stage) checkHealth(ctx context.Context) error {
 		return nil
 	}
 	for i := range s.nodes {
-		list, err := s.members(ctx, i)
+		list, err := s.nodes[i].Members(ctx)
 		if err != nil {
 			return err
 		}
@@ -95,11 +96,11 @@ func (s *stage) checkHealth(ctx context.Context) error {
 }
 
 // healthy reports whether all nodes are up, all replicas are current, and all nodes that should have shards have some.
-func (t topology) healthy(members []member) bool {
+func (t topology) healthy(members []rig.Member) bool {
 	for i := range t.size() {
 		core := i < t.cores
-		found := slices.ContainsFunc(members, func(m member) bool {
-			current := !core || m.current()
+		found := slices.ContainsFunc(members, func(m rig.Member) bool {
+			current := !core || isCurrent(m)
 			working := len(m.Shards) > 0 || core && t.workers > 0
 			healthy := m.State == "up" && current && working
 			return m.Name == nodeName(i) && healthy
@@ -124,11 +125,11 @@ func (s *stage) restore() {
 func undisturbed(run faultFunc) faultFunc {
 	return func(s *stage) []int {
 		s.awaitHealthy(returnWithin)
-		before := must.Get(s.members(s.Ctx, 0))
+		before := must.Get(s.nodes[0].Members(s.Ctx))
 		asked, reported := 0, false
 		defer s.repeat(func(ctx context.Context) {
 			asked = (asked + 1) % s.size()
-			if list, err := s.members(ctx, asked); err == nil && !reported && disturbed(before, list) {
+			if list, err := s.nodes[asked].Members(ctx); err == nil && !reported && disturbed(before, list) {
 				reported = true
 				s.problemf("the members were %v, but %s now lists %v", before, nodeName(asked), list)
 			}
@@ -140,9 +141,9 @@ func undisturbed(run faultFunc) faultFunc {
 }
 
 // disturbed reports whether a member that was up has another state, start time or set of shards.
-func disturbed(before, now []member) bool {
-	return slices.ContainsFunc(before, func(was member) bool {
-		return was.State == "up" && !slices.ContainsFunc(now, func(m member) bool {
+func disturbed(before, now []rig.Member) bool {
+	return slices.ContainsFunc(before, func(was rig.Member) bool {
+		return was.State == "up" && !slices.ContainsFunc(now, func(m rig.Member) bool {
 			sameProcess := m.Name == was.Name && m.StartedAt == was.StartedAt
 			return sameProcess && m.State == was.State && slices.Equal(m.Shards, was.Shards)
 		})

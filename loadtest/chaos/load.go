@@ -2,15 +2,13 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -24,63 +22,32 @@ const (
 
 // load runs the clients of one round and records what they observe.
 type load struct {
-	s        *stage
-	round    string
-	clients  []*wsclient.Client
-	watchers []string          // the names of the clients
-	nodeOf   map[string]string // the node of each client, by its name
-	logs     map[string][]checker.Entry
-
-	mu        sync.Mutex
-	ops       []checker.Op
-	sightings []checker.Sighting
-	reads     []checker.Read
-	strange   []string
+	s       *stage
+	round   string
+	ledger  rig.Ledger
+	clients map[*rig.Node][]*wsclient.Client // the subscribers
+	nodeOf  map[string]string                // the node of each subscriber, by their names
+	logs    map[string][]checker.Entry
 }
 
 func (l *load) channel(i int) string { return channelName(l.round, i) }
 
 // listen subscribes on every node to every channel.
 func (l *load) listen() {
-	l.nodeOf = map[string]string{}
-	for i := range l.s.size() {
+	l.ledger.EventID = markIn
+	l.clients, l.nodeOf = map[*rig.Node][]*wsclient.Client{}, map[string]string{}
+	names := make([]string, channels)
+	for ch := range names {
+		names[ch] = l.channel(ch)
+	}
+	for _, n := range l.s.nodes {
 		for k := range subscribers {
-			who := fmt.Sprintf("subscriber %d of %s", k+1, nodeName(i))
-			c := must.Get(wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(l.s.Ctx))
-			l.clients, l.watchers = append(l.clients, c), append(l.watchers, who)
-			l.nodeOf[who] = nodeName(i)
-			for ch := range channels {
-				must.Do(c.Subscribe(l.s.Ctx, wsclient.Subscribe{
-					Channel:     l.channel(ch),
-					Publication: func(p wsclient.Publication) { l.saw(who, p) },
-					Subscribed: func(s wsclient.Subscribed) {
-						if s.WasRecovering && !s.Recovered {
-							l.note("%s: %s was not recovered", who, l.channel(ch))
-						}
-					},
-					Lost: func(err error) {
-						if !errors.Is(err, wsclient.ErrClosed) {
-							l.note("%s: subscription to %s was lost: %v", who, l.channel(ch), err)
-						}
-					},
-				}))
-			}
+			who := fmt.Sprintf("subscriber %d of %s", k+1, n.Name)
+			client := must.Get(l.ledger.Watch(l.s.Ctx, who, wsclient.Config{URL: n.WebSocketURL(), MaxDelay: time.Second}, names))
+			l.clients[n] = append(l.clients[n], client)
+			l.nodeOf[who] = n.Name
 		}
 	}
-}
-
-func (l *load) note(format string, args ...any) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.strange = append(l.strange, fmt.Sprintf(format, args...))
-}
-
-func (l *load) saw(who string, p wsclient.Publication) {
-	mark, _ := marked(p.Data)
-	l.s.arrivals.Add(1)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.sightings = append(l.sightings, checker.Sighting{Subscriber: who, Channel: p.Channel, EventID: mark, Seq: p.Offset, At: time.Now()})
 }
 
 // read reads the channels' histories in turn until ctx is done. Failed reads are ignored.
@@ -91,7 +58,7 @@ func (l *load) read(ctx context.Context) {
 		node := n / channels % l.s.size()
 		r := checker.Read{Channel: l.channel(ch), Node: nodeName(node), Client: channels + planners, After: after[ch], Start: time.Now()}
 		asked, cancel := context.WithTimeout(ctx, time.Second)
-		entries, more, err := history.Behind(asked, l.s.clients[node], r.Channel, r.After, markIn)
+		entries, more, err := history.Behind(asked, l.s.nodes[node].API, r.Channel, r.After, markIn)
 		cancel()
 		if err != nil {
 			continue
@@ -106,9 +73,7 @@ func (l *load) read(ctx context.Context) {
 		if more {
 			continue // a partial page does not show where the log ends
 		}
-		l.mu.Lock()
-		l.reads = append(l.reads, r)
-		l.mu.Unlock()
+		l.ledger.Update(func(h *checker.History) { h.Reads = append(h.Reads, r) })
 	}
 }
 
@@ -116,7 +81,7 @@ func (l *load) read(ctx context.Context) {
 func (l *load) readLogs() {
 	logs := map[string][]checker.Entry{}
 	for ch := range allChannels {
-		logs[l.channel(ch)] = must.Get(history.Log(l.s.Ctx, l.s.clients[ch%l.s.size()], l.channel(ch), markIn))
+		logs[l.channel(ch)] = must.Get(history.Log(l.s.Ctx, l.s.nodes[ch%l.s.size()].API, l.channel(ch), markIn))
 	}
 	l.logs = logs
 }
@@ -124,9 +89,9 @@ func (l *load) readLogs() {
 // settle waits until every accepted or stored event has arrived everywhere and arrivals have stopped, or until
 // settleFor has passed. The checker reports anything that is still missing.
 func (l *load) settle() {
-	seen, since := l.s.arrivals.Load(), time.Now()
+	seen, since := l.arrivals(), time.Now()
 	for end := since.Add(settleFor); time.Now().Before(end); l.s.Sleep(quiet / 10) {
-		if now := l.s.arrivals.Load(); now != seen {
+		if now := l.arrivals(); now != seen {
 			seen, since = now, time.Now()
 		}
 		if time.Since(since) < quiet {
@@ -140,26 +105,28 @@ func (l *load) settle() {
 	l.readLogs()
 }
 
+// arrivals counts the calls that vendors have received, and the events that subscribers have seen.
+func (l *load) arrivals() int { return int(l.s.arrivals.Load()) + len(l.ledger.History().Sightings) }
+
 // history returns the observations so far.
 func (l *load) history(faults []checker.Window) *checker.History {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	h := &checker.History{
-		Ops: slices.Clone(l.ops), Sightings: slices.Clone(l.sightings), Reads: slices.Clone(l.reads), Logs: l.logs,
-		Receipts: l.s.receiptsOf(l.round, l.logs), Values: l.s.valuesOf(l.round), Faults: faults, Unsteady: []string{flakyVendor, digestVendor},
-		Routes: map[string][]string{}, Watchers: map[string][]string{},
-	}
+	h := l.ledger.History()
+	h.Logs, h.Receipts, h.Values = l.logs, l.s.receiptsOf(l.round, l.logs), l.s.valuesOf(l.round)
+	h.Faults, h.Unsteady = faults, []string{flakyVendor, digestVendor}
+	h.Routes, h.Indirect = map[string][]string{}, map[string][]string{}
 	for ch := range allChannels {
 		h.Routes[l.channel(ch)] = l.s.routesOf(ch, l.channel(ch))
-	}
-	for ch := range channels {
-		h.Watchers[l.channel(ch)] = l.watchers
+		if ch >= channels {
+			h.Indirect[l.channel(ch)] = []string{passedOnVendor}
+		}
 	}
 	return h
 }
 
 func (l *load) close() {
-	for _, c := range l.clients {
-		_ = c.Close()
+	for _, ofNode := range l.clients {
+		for _, c := range ofNode {
+			_ = c.Close()
+		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
@@ -38,72 +38,55 @@ func ticks(ctx context.Context, interval time.Duration) iter.Seq[int] {
 
 // publishDuring runs a reader, and one publisher per channel, while do runs. Each publishes one event at a time.
 func (l *load) publishDuring(do func()) {
-	var all sync.WaitGroup
-	defer all.Wait()
+	traffic := rig.Traffic{Nodes: l.s.nodes, Ledger: &l.ledger, Publishers: allChannels, Pace: l.s.pace, Event: l.event}
+	traffic.Start(l.s.Ctx)
+	defer traffic.Stop()
+
+	var reading sync.WaitGroup
+	defer reading.Wait()
 	ctx, stop := context.WithCancel(l.s.Ctx)
 	defer stop()
-	for ch := range allChannels {
-		all.Go(func() {
-			node := ch % l.s.size()
-			for n := range ticks(ctx, l.s.pace) {
-				op := l.one(ch, n, &node)
-				l.mu.Lock()
-				l.ops = append(l.ops, op)
-				l.mu.Unlock()
-			}
-		})
-	}
-	all.Go(func() { l.read(ctx) })
+	reading.Go(func() { l.read(ctx) })
 	do()
 }
 
-// one publishes an event. If it cannot connect, nothing was sent, so it fails over to the next node as a real
-// client would.
-func (l *load) one(ch, n int, node *int) checker.Op {
-	ctx, cancel := context.WithTimeout(context.Background(), answerWithin)
-	defer cancel()
-	op := checker.Op{Channel: l.channel(ch), ID: markOf(l.round, ch, n), Client: ch, Start: time.Now()}
+// event returns a channel's nth event.
+func (l *load) event(_ context.Context, ch, n int) rig.Event {
+	e := rig.Event{Channel: l.channel(ch), ID: markOf(l.round, ch, n)}
 	if ch >= channels {
-		op.States = l.change(ch, n, op.Start)
+		e.States = l.change(ch, n, time.Now())
 	}
-	var err error
-	for range l.s.size() {
-		if op.Seq, err = l.send(ctx, *node, ch, &op); !history.Unsent(err) {
-			break
-		}
-		*node = (*node + 1) % l.s.size()
+	e.Send = func(ctx context.Context, to *rig.Node) (uint64, error) {
+		ctx, cancel := context.WithTimeout(ctx, answerWithin)
+		defer cancel()
+		return l.send(ctx, to, ch, e)
 	}
-	op.End, op.Node, op.Outcome = time.Now(), nodeName(*node), history.Outcome(err)
-	op.Retryable = history.Retryable(err)
-	if op.Outcome != checker.Accepted {
-		l.note("%s: publishing %s failed after %v: %v", op.Node, op.ID, op.End.Sub(op.Start), err)
-		*node = (*node + 1) % l.s.size()
-	}
-	return op
+	return e
 }
 
-// send publishes an event on a node. It returns the event's sequence, or 0 if the response does not include it. Two
-// channels use WebSocket, two use vendor webhooks, and the rest use HTTP.
-func (l *load) send(ctx context.Context, node, ch int, op *checker.Op) (seq uint64, err error) {
+// send publishes an event on a node. Two channels use WebSocket, two use vendor webhooks, and the rest use HTTP.
+func (l *load) send(ctx context.Context, to *rig.Node, ch int, e rig.Event) (seq uint64, err error) {
 	// A space precedes each mark, because Slack's JSON has "\n" there, which is no word boundary. Only planners state
 	// facts, because facts cost several synced writes for each event.
-	payload := map[string]any{"coupleId": fmt.Sprintf("%sc%d", l.round, ch), "reference": "no. " + op.ID, "notes": "no. " + op.ID}
-	e := wsclient.Event{ID: op.ID, Type: eventType}
-	if s := op.States; s != nil {
-		payload, e.OccurredAt = map[string]any{"coupleId": s.Wedding, "ceremonyTime": s.Facts["ceremonyTime"], "notes": op.ID}, s.OccurredAt
+	payload := map[string]any{"coupleId": fmt.Sprintf("%sc%d", l.round, ch), "reference": "no. " + e.ID, "notes": "no. " + e.ID}
+	body := wsclient.Event{ID: e.ID, Type: eventType}
+	if s := e.States; s != nil {
+		payload = map[string]any{"coupleId": s.Wedding, "ceremonyTime": s.Facts["ceremonyTime"], "notes": e.ID}
+		body.OccurredAt = s.OccurredAt
 	}
-	e.Payload, _ = json.Marshal(payload) // a map of strings always encodes
+	body.Payload, _ = json.Marshal(payload) // a map of strings always encodes
+
 	switch ch {
 	case 4, 5: // as the node's first subscriber
-		if c := l.clients[node*subscribers]; c.Connected() {
-			return 0, c.Publish(ctx, op.Channel, e)
+		if c := l.clients[to][0]; c.Connected() {
+			return 0, c.Publish(ctx, e.Channel, body)
 		}
 		return 0, history.ErrNoConnection
 	case 7, 9: // webhooks publish on couples' channels
-		hook := vendors.Webhook{ID: op.ID, Type: eventType, Data: payload}
-		return history.SendWebhook(ctx, l.s.sims.AnySystem, l.s.clients[node].URL, "/api/webhooks/"+inbound+"/"+inbound, hook)
+		hook := vendors.Webhook{ID: e.ID, Type: eventType, Data: payload}
+		return history.SendWebhook(ctx, l.s.sims.AnySystem, to.URL(), "/api/webhooks/"+inbound+"/"+inbound, hook)
 	}
-	var at struct{ Seq uint64 }
-	err = l.s.clients[node].Call(ctx, http.MethodPost, "/api/channels/"+op.Channel+"/publish", e, &at)
-	return at.Seq, err
+	var stored rig.Stored
+	err = to.API.Call(ctx, http.MethodPost, "/api/channels/"+e.Channel+"/publish", body, &stored)
+	return stored.Seq, err
 }

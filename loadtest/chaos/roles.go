@@ -4,9 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // roles holds the index of the node in each role.
@@ -19,28 +20,13 @@ type roles struct {
 
 func (r roles) followers() []int { return without(r.allCores(), r.leader) }
 
-// member is a node as the cluster API describes it.
-type member struct {
-	Name, State, Log string
-	Shards           []int
-	StartedAt        string
-	Lag              int
-}
-
-// current reports whether the member's replica keeps up. Under load, it is usually a few entries behind.
-func (m member) current() bool {
+// isCurrent reports whether a member's replica keeps up. Under load, it is usually a few entries behind.
+func isCurrent(m rig.Member) bool {
 	const inFlight = 20
 	if m.Log == "behind" {
 		return m.Lag > 0 && m.Lag <= inFlight
 	}
 	return m.Log == "leader" || m.Log == "replica"
-}
-
-// members returns node i's list of cluster members.
-func (s *stage) members(ctx context.Context, i int) ([]member, error) {
-	var list struct{ Items []member }
-	err := s.clients[i].Call(ctx, http.MethodGet, "/api/cluster/members", nil, &list)
-	return list.Items, err
 }
 
 // roles polls the nodes until one reports the log's leader and the shard owners.
@@ -50,7 +36,7 @@ func (s *stage) roles() (r roles) {
 	}
 	asked := 0
 	s.await("the leader and the shard owners are known", time.Minute, func(ctx context.Context) (bool, error) {
-		list, err := s.members(ctx, asked%s.size())
+		list, err := s.nodes[asked%s.size()].Members(ctx)
 		if asked++; err == nil {
 			r, err = s.rolesOf(list)
 		}
@@ -60,7 +46,7 @@ func (s *stage) roles() (r roles) {
 }
 
 // rolesOf assigns roles to the nodes, which must all be up.
-func (t topology) rolesOf(members []member) (roles, error) {
+func (t topology) rolesOf(members []rig.Member) (roles, error) {
 	shards := map[int]int{}
 	r := roles{topology: t, leader: -1, owner: -1}
 	for _, m := range members {

@@ -72,7 +72,7 @@ func (r *register) check(ctx context.Context) error {
 
 // cutPowerInSaves repeatedly cuts the power of a single node while weddings, a mapping and API keys are being replaced.
 func cutPowerInSaves(s *stage) []int {
-	c, id := s.clients[0], fmt.Sprintf("saved-%x", s.rng.Uint32())
+	c, id := s.nodes[0].API, fmt.Sprintf("saved-%x", s.rng.Uint32())
 	registers := []*register{mappingRegister(c, id), keyRegister(c)}
 	for i := range savedWeddings {
 		registers = append(registers, weddingRegister(c, fmt.Sprintf("%s-%d", id, i)))

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -12,7 +11,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/internal/surge"
 	"github.com/wedsync/wedsync/loadtest/natstest"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -31,20 +29,17 @@ type stage struct {
 	*must.Scope
 	rng          *rand.Rand
 	net          *network
-	skewedBinary string   // the binary with an adjustable clock
-	runs         []string // each node's current binary
-	key          string   // the cluster key
+	skewedBinary string // the binary with an adjustable clock
+	cluster      *rig.Cluster
 	sims         *vendors.Set
 	servers      *natstest.Cluster // nil unless the log is external
 	surge        *surge.Generator  // nil until the first surge
 	database     database
-	guests       int         // the number of extra nodes that have joined
-	disks        []*disk     // of the core nodes
-	gates        []*syncGate // of the core nodes; nil unless syncs are delayed or a fault needs them
-	names        *nameServer // nil unless a fault needs it
-	nodes        []*nodeproc.Node
-	clients      []*nodeproc.Client // they outlast restarts
-	arrivals     atomic.Int64       // counts the events that vendors and subscribers have received
+	disks        []*disk      // of the core nodes
+	gates        []*syncGate  // of the core nodes; nil unless syncs are delayed or a fault needs them
+	names        *nameServer  // nil unless a fault needs it
+	nodes        []*rig.Node  // without the guests, which join and leave
+	arrivals     atomic.Int64 // counts the calls that vendors have received
 
 	mu        sync.Mutex
 	receipts  []checker.Receipt
@@ -57,8 +52,7 @@ type stage struct {
 func openStage(scope *must.Scope, c *campaign) *stage {
 	s := &stage{
 		campaign: c, Scope: scope, rng: rand.New(rand.NewPCG(c.seed, 1)), values: map[string][]checker.Value{},
-		net:  newNetwork(),
-		runs: slices.Repeat([]string{c.before}, c.size()), nodes: make([]*nodeproc.Node, c.size()),
+		net: newNetwork(),
 	}
 	if slices.ContainsFunc(c.chosen, func(f fault) bool { return f.name == jumpClock }) {
 		fmt.Fprintln(c.progress, "building a node with an adjustable clock; the first build takes a few minutes ...")
@@ -68,11 +62,6 @@ func openStage(scope *must.Scope, c *campaign) *stage {
 	runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + 1 + c.cores)
 	sweep(s.Ctx)
 	s.openNetwork()
-	raw := make([]byte, 32)
-	for i := range raw {
-		raw[i] = byte(s.rng.IntN(256))
-	}
-	s.key = base64.StdEncoding.EncodeToString(raw)
 	s.sims = must.Get(vendors.StartAll(s.Ctx, vendors.Config{Host: s.net.host(), Keep: 1, Notify: s.received}))
 	s.Cleanup(func() { _ = s.sims.Close() })
 	s.openDatabase()
@@ -80,14 +69,7 @@ func openStage(scope *must.Scope, c *campaign) *stage {
 		s.startServers()
 	}
 	s.openDisks()
-	s.start(s.all()...)
-	for _, n := range s.nodes {
-		client := must.Get(n.Client())
-		client.HTTP = &http.Client{Timeout: answerWithin, Transport: &http.Transport{
-			MaxIdleConnsPerHost: 32, DialContext: (&net.Dialer{Timeout: 2 * time.Second}).DialContext,
-		}}
-		s.clients = append(s.clients, client)
-	}
+	s.openCluster()
 	s.connect()
 	return s
 }
@@ -129,70 +111,67 @@ func nodeNames(nodes []int) (names []string) {
 
 func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
 
-// start starts nodes on their existing data, and then waits until they are all ready.
-func (s *stage) start(nodes ...int) {
-	for _, i := range nodes {
-		s.nodes[i] = s.launch(i, nodeName(i), s.runs[i])
-	}
-	for _, i := range nodes {
-		s.ready(i)
-	}
-}
-
-// launch starts a node in the given network namespace.
-func (s *stage) launch(place int, name, binary string) *nodeproc.Node {
-	prefix := []string{"ip", "netns", "exec", s.net.namespace(place)}
-	if place < len(s.gates) {
-		prefix = append(prefix, must.Get(os.Executable()), gateCommand, s.gates[place].socket)
-	}
-	log := must.Get(os.OpenFile(filepath.Join(s.dir, name+".log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600))
-	defer func() { _ = log.Close() }() // the process has its own descriptor
-	n := must.Get(nodeproc.Start(nodeproc.Config{
-		Prefix: prefix, Binary: binary,
-		Dir: filepath.Join(s.dir, name), Addr: s.net.addr(place) + ":8080", Stderr: log,
-		Env: []string{clockEnv + "=" + s.clock(name)}, Flags: s.flags(place, name),
-	}))
-	s.Cleanup(n.Kill)
-	return n
-}
-
-// flags returns a node's flags. A node that joins later is a worker if the topology has workers.
-func (s *stage) flags(place int, name string) []string {
+// openCluster lays the nodes out, and starts them.
+func (s *stage) openCluster() {
 	flags := []string{
-		"--name", name, "--allow-public", "--insecure", "--clickhouse", s.database.dsn, "--log-format", "json",
-		"--set", fmt.Sprintf("delivery.allowPrivate=10.77.%d.0/24", s.net.subnet), "--set", "delivery.breakerMaxWait=5s",
+		"--insecure", "--clickhouse", s.database.dsn, "--log-format", "json", "--set", "delivery.breakerMaxWait=5s",
 		"--set", "log.workBytes=16MiB", // the minimum, so that the queue can be filled
-	}
-	if !s.alone() {
-		var seeds []string
-		for k := range cmp.Or(s.cores, s.workers) {
-			seeds = append(seeds, s.net.addr(k)+":7946")
-		}
-		flags = append(flags, "--bind", s.net.addr(place)+":7946", "--join", strings.Join(seeds, ","), "--cluster-key", s.key)
-	}
-	if place >= s.cores && s.workers > 0 {
-		flags = append(flags, "--roles", "worker,edge")
 	}
 	if s.external {
 		flags = append(flags, s.servers.Flags()...)
 	}
-	return flags
-}
-
-func (s *stage) ready(i int) { s.awaitReady(s.nodes[i], nodeName(i)) }
-
-func (s *stage) awaitReady(n *nodeproc.Node, name string) {
-	if err := must.Within(s.Ctx, time.Minute, n.Ready); err != nil {
-		must.Failf("node %s: %w", name, err)
+	s.cluster = must.Get(rig.New(rig.Config{Binary: s.before, Cores: cmp.Or(s.cores, s.workers), Dir: s.dir, Flags: flags, Place: s.place}))
+	s.Cleanup(func() { _ = s.cluster.Close() })
+	for len(s.cluster.Nodes) < s.size() {
+		s.addNode()
+	}
+	s.nodes = slices.Clone(s.cluster.Nodes)
+	s.start(s.all()...)
+	for _, n := range s.nodes {
+		n.API.HTTP = &http.Client{Timeout: answerWithin, Transport: &http.Transport{
+			MaxIdleConnsPerHost: 32, DialContext: (&net.Dialer{Timeout: 2 * time.Second}).DialContext,
+		}}
 	}
 }
+
+// place puts a node in its network namespace. The guests share one, because each leaves before the next joins.
+func (s *stage) place(i int) (rig.Place, error) {
+	i = min(i, s.size())
+	p := rig.Place{
+		Addr: s.net.addr(i) + ":8080", Bind: s.net.addr(i) + ":7946", Prefix: []string{"ip", "netns", "exec", s.net.namespace(i)},
+		Flags: []string{"--allow-public", "--set", fmt.Sprintf("delivery.allowPrivate=10.77.%d.0/24", s.net.subnet)},
+	}
+	if i >= len(s.gates) {
+		return p, nil
+	}
+	self, err := os.Executable()
+	p.Prefix = append(p.Prefix, self, gateCommand, s.gates[i].socket)
+	return p, err
+}
+
+// addNode lays out a node with a new name. It is a worker if the topology has workers.
+func (s *stage) addNode() *rig.Node {
+	var roles []string
+	if s.workers > 0 {
+		roles = []string{"worker", "edge"}
+	}
+	return must.Get(s.cluster.Add(nodeName(len(s.cluster.Nodes)), roles...))
+}
+
+// start starts nodes on their existing data, and then waits until they are all ready.
+func (s *stage) start(nodes ...int) {
+	for _, i := range nodes {
+		must.Do(s.nodes[i].Launch())
+	}
+	for _, i := range nodes {
+		s.awaitReady(s.nodes[i])
+	}
+}
+
+func (s *stage) awaitReady(n *rig.Node) { must.Do(must.Within(s.Ctx, time.Minute, n.Ready)) }
 
 // stopNode stops a node gracefully.
-func (s *stage) stopNode(n *nodeproc.Node, name string) {
-	if err := must.Within(s.Ctx, 40*time.Second, n.Stop); err != nil {
-		must.Failf("stopping %s: %w", name, err)
-	}
-}
+func (s *stage) stopNode(n *rig.Node) { must.Do(must.Within(s.Ctx, 40*time.Second, n.Stop)) }
 
 // await polls a condition for at most limit. what describes the condition in the error.
 func (s *stage) await(what string, limit time.Duration, done func(context.Context) (bool, error)) {

@@ -13,7 +13,11 @@ import (
 func offerSurge(s *stage) []int {
 	if s.surge == nil {
 		// The name of a load test keeps its events apart from the campaign's mappings.
-		s.surge = surge.Start(s.Ctx, surge.Config{Name: event.LoadRunPrefix + "00000001", Nodes: s.clients, Host: s.net.host(), Weddings: 150})
+		cfg := surge.Config{Name: event.LoadRunPrefix + "00000001", Host: s.net.host(), Weddings: 150}
+		for _, n := range s.nodes {
+			cfg.Nodes = append(cfg.Nodes, n.API)
+		}
+		s.surge = surge.Start(cfg)
 		s.Cleanup(s.surge.Close)
 		s.surge.Populate(s.Ctx)
 	}

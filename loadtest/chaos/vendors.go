@@ -72,7 +72,7 @@ func (s *stage) outages(ctx context.Context, rng *rand.Rand) {
 func fillQueue(s *stage) []int {
 	in, secrets := s.sims.Lookup(inbound).Integration("hoarder")
 	in.Paused = &event.Pause{Reason: "chaos", By: "admin:chaos"}
-	c := s.clients[s.rng.IntN(s.size())]
+	c := s.nodes[s.rng.IntN(s.size())].API
 	must.Do(c.Connect(s.Ctx, in, secrets))
 	must.Do(c.Map(s.Ctx, event.Mapping{ID: "hoard", Pattern: "hoard:{n}", Targets: []event.Target{{Integration: in.ID}}}))
 	large := must.Get(json.Marshal(map[string]any{"type": eventType, "payload": map[string]any{"coupleId": "h", "a": longText, "b": longText, "c": longText}}))
@@ -89,12 +89,13 @@ var longText = strings.Repeat("x", 60<<10)
 
 // connect creates the integrations, each backed by its vendor's simulator.
 func (s *stage) connect() {
+	ceremonyTime := fmt.Sprint(time.Now().Year()+1, "-06-12T16:00:00+02:00")
 	for kind, k := range kinds {
 		var targets []event.Target
 		if kind == 1 {
 			in, secrets := s.integration(owned)
 			in.Owner, in.Limits.PerSecond, in.Limits.Burst = map[string]string{"coupleId": ownedBy}, 1000, 1000
-			must.Do(s.clients[0].Connect(s.Ctx, in, secrets))
+			must.Do(s.nodes[0].API.Connect(s.Ctx, in, secrets))
 			targets = append(targets, event.Target{Integration: owned})
 		}
 		for _, name := range routes(kind) {
@@ -103,7 +104,7 @@ func (s *stage) connect() {
 			if name == inbound {
 				in.Channel, in.Limits.WebhooksPerHour = kinds[1].pattern, 1_000_000
 			}
-			must.Do(s.clients[0].Connect(s.Ctx, in, secrets))
+			must.Do(s.nodes[0].API.Connect(s.Ctx, in, secrets))
 			target := event.Target{Integration: name}
 			if name == digestVendor {
 				target.Digest = &event.Digest{Window: event.Duration(window)}
@@ -112,13 +113,12 @@ func (s *stage) connect() {
 		}
 		id := fmt.Sprintf("kind-%d", kind)
 		fields := map[string]string{"ceremonyTime": strconv.Quote(ceremonyTime)} // the vendors require one
-		must.Do(s.clients[0].Map(s.Ctx, event.Mapping{ID: id, Pattern: k.pattern, Targets: targets, Fields: fields}))
+		m := event.Mapping{ID: id, Pattern: k.pattern, When: "not (" + ofPlannedWedding + ")", Targets: targets, Fields: fields}
+		must.Do(s.nodes[0].API.Map(s.Ctx, m))
 	}
 	s.mapPlanners()
-	must.Do(s.clients[0].Publish(s.Ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`))) // see history.Behind
+	must.Do(s.nodes[0].API.Publish(s.Ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`))) // see history.Behind
 }
-
-const ceremonyTime = "2027-06-12T16:00:00+02:00"
 
 // A mark identifies an event across all protocols. It appears in the notes and in a field that digests list. Neither
 // is a fact of the wedding, so a mark never causes an event to be superseded.
@@ -162,6 +162,7 @@ func (s *stage) received(r vendors.Receipt) {
 	s.arrivals.Add(1)
 	switch {
 	case r.Vendor == flakyVendor && r.Status == http.StatusServiceUnavailable:
+	case s.notePassedOn(r):
 	case !r.Taken || len(all) == 0:
 		s.strange = append(s.strange, fmt.Sprintf("%s responded %d to %s: %.300s", r.Vendor, r.Status, r.ID, r.Body))
 	case strings.HasPrefix(channel, plannerPrefix) && s.noteValues(r, channel, all[0]): // a correction has no receipt

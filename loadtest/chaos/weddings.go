@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -22,6 +23,14 @@ const (
 
 func plannerRoutes() []string { return []string{"studiocloud", flakyVendor} }
 
+// The weddings pass the planners' changes on to the couples' channels, from which a mapping routes them to this vendor.
+const passedOnVendor = "webhook"
+
+// ofPlannedWedding is a mapping's condition for the events of the planners' weddings, whose IDs plannedWedding matches.
+const ofPlannedWedding = `(payload.coupleId ?? "") contains "w"`
+
+var plannedWedding = regexp.MustCompile(`^(r\d+)w\d+$`)
+
 // allChannels is the number of channels, including the planners'.
 const allChannels = channels + planners
 
@@ -30,7 +39,9 @@ func (s *stage) mapPlanners() {
 	for _, name := range plannerRoutes() {
 		m.Targets = append(m.Targets, event.Target{Integration: name})
 	}
-	must.Do(s.clients[0].Map(s.Ctx, m))
+	must.Do(s.nodes[0].API.Map(s.Ctx, m))
+	m = event.Mapping{ID: "passed-on", Pattern: kinds[1].pattern, When: ofPlannedWedding, Targets: []event.Target{{Integration: passedOnVendor}}}
+	must.Do(s.nodes[0].API.Map(s.Ctx, m))
 }
 
 // change returns a planner's nth change. No two changes of a round have the same ceremony time.
@@ -57,6 +68,23 @@ func (s *stage) noteValues(r vendors.Receipt, channel, mark string) (correction 
 		s.values[round] = append(s.values[round], v)
 	}
 	return v.Correction
+}
+
+// notePassedOn records the facts in a call if it passes on a planner's change, and reports whether it does. The caller must hold s.mu.
+func (s *stage) notePassedOn(r vendors.Receipt) bool {
+	if r.Vendor != passedOnVendor || !r.Taken {
+		return false
+	}
+	wedding, facts := s.sims.FactsOf(r)
+	found := plannedWedding.FindStringSubmatch(wedding)
+	if found == nil {
+		return false
+	}
+	v := checker.Value{Integration: r.Vendor, Wedding: wedding, At: r.At}
+	for v.Fact, v.Value = range facts {
+		s.values[found[1]] = append(s.values[found[1]], v)
+	}
+	return true
 }
 
 // valuesOf returns the facts that vendors received in a round.

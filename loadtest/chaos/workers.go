@@ -1,6 +1,10 @@
 package main
 
-import "time"
+import (
+	"time"
+
+	"github.com/wedsync/wedsync/loadtest/rig"
+)
 
 // workerFaults apply to a topology with workers, in which a worker has the most shards.
 var workerFaults = []fault{
@@ -26,7 +30,7 @@ func drainWorker(s *stage) []int { return s.replace(s.anyWorker()) }
 
 // joinWorker adds a worker, lets it own shards for a while, and stops it. It must leave no trace among the members.
 func joinWorker(s *stage) []int {
-	s.awaitMember(s.hostGuest(), "has gone", func(m member) bool { return m.Name == "" })
+	s.awaitMember(s.hostGuest(), "has gone", func(m rig.Member) bool { return m.Name == "" })
 	return nil
 }
 
@@ -34,10 +38,10 @@ func joinWorker(s *stage) []int {
 func cutLogOffWorker(s *stage) []int {
 	hit := []int{s.anyWorker()}
 	s.net.filter(hit, nil, []string{"tcp dport { 4222, 7948 } drop"})
-	s.awaitMember(nodeName(hit[0]), "has failed", func(m member) bool { return m.State == "failed" && len(m.Shards) == 0 })
+	s.awaitMember(nodeName(hit[0]), "has failed", func(m rig.Member) bool { return m.State == "failed" && len(m.Shards) == 0 })
 	s.Sleep(3 * time.Second)
 	s.net.filter(hit, nil, nil)
-	s.ready(hit[0])
+	s.awaitReady(s.nodes[hit[0]])
 	return hit
 }
 

@@ -18,10 +18,10 @@ func (c *check) checkPublished(who, channel, id string, seq uint64) {
 }
 
 // checkRouted reports an event that reached the wrong integration, such as another owner's. If a channel has no
-// entry in Routes, any integration may receive its events.
+// entry in Routes, any integration may receive its publishes.
 func (c *check) checkRouted(g *Receipt) {
 	routes, listed := c.h.Routes[g.Channel]
-	if !listed || slices.Contains(routes, g.Integration) {
+	if !listed && c.passedOn[at(g.Channel, g.EventID)] == nil || slices.Contains(routes, g.Integration) {
 		return
 	}
 	if op := c.ops[at(g.Channel, g.EventID)]; op == nil || !slices.Contains(op.To, g.Integration) {
@@ -98,12 +98,18 @@ func (c *check) missing() {
 	for _, s := range c.h.Sightings {
 		seen[place{s.Subscriber, s.Channel, s.EventID}] = true
 	}
-	for _, op := range c.h.Ops {
+	checkSeen := func(op *Op) {
 		for _, who := range c.h.Watchers[op.Channel] {
 			if c.due[at(op.Channel, op.ID)] && !seen[place{who, op.Channel, op.ID}] {
-				lost(who, "saw", &op)
+				lost(who, "saw", op)
 			}
 		}
+	}
+	for i := range c.h.Ops {
+		checkSeen(&c.h.Ops[i])
+	}
+	for _, p := range c.h.PassedOn {
+		checkSeen(c.ops[at(p.Channel, p.ID)])
 	}
 }
 

@@ -13,8 +13,8 @@
 //   - lost: Events missing from the log, an integration or a subscriber, and deliveries missing from ClickHouse.
 //   - reordered: Events whose first arrival was out of log order, and repeats that break the rule of [CheckRepeats].
 //   - duplicates: Repeated calls with the same delivery ID near a fault, which at-least-once delivery allows.
-//   - wrong: Any other duplicate, an event or value that was never accepted or belongs to another owner, and a history
-//     that is not linearizable.
+//   - wrong: Any other duplicate, an event or value that was never accepted or belongs to another owner, a passed-on
+//     event without a published cause, and a history that is not linearizable.
 //   - stale: Histories that lack the newest events because of a fault.
 //   - superseded, corrected: Deliveries that were rightly skipped, and values that were sent again.
 //   - outdated: Integrations that do not end on a wedding's newest value.
@@ -129,14 +129,18 @@ type History struct {
 	Receipts  []Receipt
 	Values    []Value // the facts in the calls for events that have a Statement, and in corrections and updates
 	Updates   []Update
+	PassedOn  []PassedOn
 	Sightings []Sighting
 	Reads     []Read
 	Logs      map[string][]Entry  // the log's final contents, by channel; nil if it was not read
 	Rows      []Row               // nil if ClickHouse was not queried
 	Routes    map[string][]string // integrations by channel; no other integration may receive a listed channel's events
 	Watchers  map[string][]string // subscribers by channel
-	People    map[string]bool     // the integrations that reach people, who get one message for several changes
-	Dead      []Receipt           // dead-lettered deliveries, which need not arrive or be repeated
+	Followers map[string][]string // by wedding, the channels on which it may pass a change on
+	// Indirect has, by channel, the systems that get its changes only as the weddings pass them on. They must end on the newest values.
+	Indirect map[string][]string
+	People   map[string]bool // the integrations that reach people, who get one message for several changes
+	Dead     []Receipt       // dead-lettered deliveries, which need not arrive or be repeated
 	// Backlog is how many deliveries the nodes still had pending at the end, by integration. See [Pending].
 	Backlog  map[string]int
 	Faults   []Window
@@ -220,6 +224,9 @@ type check struct {
 	due  map[place]bool   // events that were accepted or are in the log
 	owed []delivery       // their deliveries, in the order of the publishes
 
+	passedOn map[place]*PassedOn // they are in ops too
+	causes   map[string]*Op      // the publishes by ID
+
 	calls     []*Receipt     // in order of arrival
 	dead      map[place]bool // dead-lettered deliveries
 	overtaken map[place]bool // deliveries whose first arrival was out of order
@@ -247,6 +254,7 @@ func (h *History) withDefaults() *History {
 func Check(h *History) *Report {
 	c := begin(h)
 	c.logs()
+	c.checkPassedOn()
 	c.receipts()
 	c.repeats()
 	c.sightings()
@@ -310,6 +318,7 @@ func begin(h *History) *check {
 			}
 		}
 	}
+	c.collectPassedOn()
 	c.collectFacts()
 	c.collectCombined()
 	c.collectPending()

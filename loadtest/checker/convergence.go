@@ -54,11 +54,10 @@ func (c *check) collectFacts() {
 	}
 	stated := slices.DeleteFunc(slices.Clone(c.owed), func(d delivery) bool { return d.op.States == nil })
 	for _, d := range stated {
-		for fact, value := range d.op.States.Facts {
-			s := subject{d.where, d.op.States.Wedding, fact}
-			c.claims[s] = append(c.claims[s], claim{d.op, value})
-		}
+		c.addClaims(d.where, d.op)
 	}
+	c.claimPassedOn()
+	c.claimIndirect()
 	for _, claims := range c.claims {
 		slices.SortFunc(claims, func(a, b claim) int { return c.compare(a.op, b.op) })
 	}
@@ -74,6 +73,13 @@ func (c *check) collectFacts() {
 		if c.absent(d) && !c.h.People[d.where] && c.replaced(d.where, d.op, c.passed(lanes[place{d.where, d.channel, ""}], d.op)) {
 			c.superseded[d.place] = true
 		}
+	}
+}
+
+func (c *check) addClaims(integration string, op *Op) {
+	for fact, value := range op.States.Facts {
+		s := subject{integration, op.States.Wedding, fact}
+		c.claims[s] = append(c.claims[s], claim{op, value})
 	}
 }
 
@@ -136,6 +142,9 @@ func (c *check) replaced(integration string, op *Op, deadline time.Time) bool {
 // optional reports whether a delivery that has arrived may be skipped when its lane is repeated.
 func (c *check) optional(g *Receipt) bool {
 	op := c.ops[at(g.Channel, g.EventID)]
+	if p := c.passedOn[at(g.Channel, g.EventID)]; p != nil && !p.HasNote { // an earlier write of the repeat may equal it
+		return true
+	}
 	return c.isNetted(g.Integration, op) || c.replaced(g.Integration, op, time.Time{})
 }
 
@@ -187,7 +196,7 @@ func (c *check) unmet(s subject, values []*Value) *claim {
 		if len(values) > 0 && c.meets(values[len(values)-1], newest) {
 			return nil
 		}
-		if here := (place{s.integration, newest.op.Channel, newest.op.ID}); !c.dead[here] && !c.pending[here] {
+		if here := (place{s.integration, newest.op.Channel, newest.op.ID}); !c.dead[here] && !c.pending[here] && !c.awaitsPassedOn(here) {
 			return &newest
 		}
 	}

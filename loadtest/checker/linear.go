@@ -30,6 +30,14 @@ func (c *check) linear() {
 			ClientId: op.Client, Call: op.Start.UnixNano(), Return: end, Output: entry{seq: seq},
 		})
 	}
+	for _, p := range c.h.PassedOn {
+		if seq, ok := c.seqs[at(p.Channel, p.ID)]; ok && c.causes[p.Cause] != nil { // it is appended at any time after its cause
+			appended[p.Channel] = append(appended[p.Channel], seq)
+			history[p.Channel] = append(history[p.Channel], porcupine.Operation{
+				Call: c.causes[p.Cause].Start.UnixNano(), Return: math.MaxInt64, Output: entry{seq: seq},
+			})
+		}
+	}
 	for _, seqs := range appended {
 		slices.Sort(seqs)
 	}

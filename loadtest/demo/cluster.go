@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/wedsync/wedsync/loadtest/internal/localcluster"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -59,9 +59,7 @@ func RunCluster(ctx context.Context, cfg ClusterConfig) (err error) {
 	defer func() { err = errors.Join(err, s.Vendors.Close()) }()
 
 	s.story.scene("1. Gossip", "three core nodes and an edge node find each other")
-	s.cluster, err = localcluster.Start(ctx, localcluster.Config{
-		Name: "wedsync-demo", Cores: 3, Binary: cfg.Binary, Isolated: true,
-	})
+	s.cluster, err = rig.Install(ctx, rig.Config{Binary: cfg.Binary, Cores: 3, Isolated: true})
 	if err != nil {
 		return err
 	}
@@ -89,13 +87,11 @@ func RunCluster(ctx context.Context, cfg ClusterConfig) (err error) {
 type clusterStage struct {
 	stage
 
-	cluster *localcluster.Cluster
+	cluster *rig.Installation
 	shard   int      // the wedding's
 	changes []change // accepted so far
 	outcome ClusterResult
 }
-
-func (s *clusterStage) edge() *localcluster.Node { return s.cluster.Nodes[len(s.cluster.Nodes)-1] }
 
 func (s *clusterStage) access() ClusterAccess {
 	return ClusterAccess{

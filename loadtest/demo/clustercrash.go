@@ -43,7 +43,7 @@ func timeOfDay(t time.Time) string { return t.UTC().Format("15:04") }
 func (s *clusterStage) plan() {
 	s.retry(s.bookSuppliers)
 	s.retry(s.watch)
-	s.story.step("Jonas watches %s over a WebSocket on %s", clusterChannel, s.edge().Name)
+	s.story.step("Jonas watches %s over a WebSocket on %s", clusterChannel, s.cluster.Edge.Name)
 	s.setCeremony(15)
 	s.follow()
 	s.awaitRecords()
@@ -87,37 +87,30 @@ func (s *clusterStage) setCeremony(hour int) change {
 	s.story.act("Amélie sets the ceremony to %s", c)
 	s.retry(func() { s.call(http.MethodPost, "/api/channels/"+clusterChannel+"/publish", body, nil) })
 	s.changes = append(s.changes, c)
+	for _, to := range clusterSuppliers {
+		s.due.add(expectedDelivery{to.vendor, c.id, event.DeliveryID(clusterChannel, c.id, to.integration)})
+	}
 	s.seen(c.id)
 	s.story.step("Jonas sees %s live", c)
 	return c
 }
 
-// follow waits until each supplier has received all changes so far in order, and reports each supplier as soon as it has.
+// follow waits until each supplier has the newest change, and reports each supplier as soon as it has.
 func (s *clusterStage) follow() {
-	var ids []string
-	for _, c := range s.changes {
-		ids = append(ids, c.id)
-	}
+	newest := s.changes[len(s.changes)-1]
 	s.Parallel(len(clusterSuppliers), len(clusterSuppliers), func(i int) {
 		to := clusterSuppliers[i]
-		var last vendors.Receipt
-		if to == floristsMailbox {
-			last = s.awaitMail(s.changes[len(ids)-1])
-		} else {
-			last = s.delivered(to, ids...)[len(ids)-1]
-		}
-		s.story.step("%s has %s", to.name, s.ceremonyIn(last))
+		s.awaitChange(to, newest)
+		s.story.step("%s has %s", to.name, newest)
 	})
 }
 
-// awaitMail waits for a mail with the time of a change. It may have an earlier change's ID, because a mail that a crash repeats is
-// written again.
-func (s *clusterStage) awaitMail(c change) vendors.Receipt {
-	to := floristsMailbox
-	s.due.add(expectedDelivery{to.vendor, c.id, event.DeliveryID(clusterChannel, c.id, to.integration)})
-	return s.Receipts.await(s.Ctx, "the florist has "+c.String(), 1, func(r vendors.Receipt) bool {
+// awaitChange waits for a call or a mail with the time of a change. It may have an earlier change's ID, because a delivery that a crash
+// repeats is written again. The change's own delivery is then skipped.
+func (s *clusterStage) awaitChange(to system, c change) {
+	s.Receipts.await(s.Ctx, to.integration+" has "+c.String(), 1, func(r vendors.Receipt) bool {
 		return r.Vendor == to.vendor && r.Taken && s.ceremonyIn(r) == c.String()
-	})[0]
+	})
 }
 
 // crash kills the log's leader while a change is on its way to the CRM, and immediately makes another change.
@@ -131,7 +124,7 @@ func (s *clusterStage) crash() {
 	interrupted := s.setCeremony(16)
 	calls.await(s.Ctx, "the CRM is called", 1, func(id string) bool { return id == interrupted.id })
 	s.story.note("The photographer's CRM is slow, and has not accepted %s yet", interrupted)
-	s.awaitMail(interrupted) // otherwise she could get only the next change
+	s.awaitChange(floristsMailbox, interrupted) // otherwise she could get only the next change
 	actors := s.weddingActors()
 	shards := s.killLeader()
 	respond()

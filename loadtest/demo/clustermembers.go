@@ -6,16 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/loadtest/internal/localcluster"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
-
-// member is a node as "wedsync members" lists it.
-type member struct {
-	Name, State, Log string
-	Shards           []int // assigned to the node, which may not run them yet
-	Addresses        struct{ Gossip string }
-}
 
 // actor is an actor as "wedsync actors" lists it.
 type actor struct {
@@ -23,10 +16,9 @@ type actor struct {
 	Shard          int
 }
 
-func (s *clusterStage) members() []member {
-	var list struct{ Items []member }
-	s.get("/api/cluster/members", &list)
-	return list.Items
+func (s *clusterStage) members() (list []rig.Member) {
+	s.retry(func() { list = must.Get(s.cluster.Edge.Members(s.Ctx)) })
+	return list
 }
 
 func (s *clusterStage) actors(query string) []actor {
@@ -40,27 +32,26 @@ func (s *clusterStage) join() {
 	s.story.step("ClickHouse %s is running (pid %d)", s.cluster.ClickHouse.Version(), s.cluster.ClickHouse.PID())
 	nodes := s.cluster.Nodes
 	s.Parallel(len(nodes), len(nodes), func(i int) { s.awaitReady(nodes[i]) })
-	s.Node.Client = must.Get(s.edge().Client())
-	s.Cleanup(s.Node.Close)
+	s.Node.Client = s.cluster.Edge.API
 	s.showMembers(len(nodes))
 }
 
 // rejoin starts the node that was killed, and waits until it has its shards again.
 func (s *clusterStage) rejoin() {
 	n := s.cluster.Node(s.outcome.Killed)
-	must.Do(n.Start())
+	must.Do(n.Launch())
 	s.awaitReady(n)
 	s.showMembers(len(s.cluster.Nodes))
 }
 
-func (s *clusterStage) awaitReady(n *localcluster.Node) {
+func (s *clusterStage) awaitReady(n *rig.Node) {
 	must.Do(n.Ready(s.Ctx))
 	s.story.step("%s has joined, and serves %s (pid %d)", n.Name, n.URL(), n.PID())
 }
 
 // showMembers waits until the given number of nodes are up and run all shards, and prints the nodes.
 func (s *clusterStage) showMembers(up int) {
-	var members []member
+	var members []rig.Member
 	s.Until(fmt.Sprintf("%d nodes are up and run their shards", up), pollInterval, func() bool {
 		members = s.members()
 		return countUp(members) == up && runTheirShards(members, s.actors("kind=shard"))
@@ -71,13 +62,13 @@ func (s *clusterStage) showMembers(up int) {
 		shards += len(m.Shards)
 		rows = append(rows, fmt.Sprintf("%s\t%s\t%s\t%s\t%d", m.Name, m.State, cmp.Or(m.Addresses.Gossip, "-"), m.Log, len(m.Shards)))
 	}
-	s.story.step("%s sees %d nodes up, and all %d shards are running", s.edge().Name, up, shards)
+	s.story.step("%s sees %d nodes up, and all %d shards are running", s.cluster.Edge.Name, up, shards)
 	s.story.table(rows)
 	s.story.table(shardMap(members, shards))
 }
 
 // shardMap returns a table that draws which shards each node has.
-func shardMap(members []member, shards int) []string {
+func shardMap(members []rig.Member, shards int) []string {
 	rows := []string{fmt.Sprintf("shard\t0%*d", shards-1, shards-1)}
 	for _, m := range members {
 		if len(m.Shards) == 0 {
@@ -92,7 +83,7 @@ func shardMap(members []member, shards int) []string {
 	return rows
 }
 
-func countUp(members []member) (up int) {
+func countUp(members []rig.Member) (up int) {
 	for _, m := range members {
 		if m.State == "up" {
 			up++
@@ -102,7 +93,7 @@ func countUp(members []member) (up int) {
 }
 
 // runTheirShards reports whether each shard has an actor on the node that it is assigned to.
-func runTheirShards(members []member, running []actor) bool {
+func runTheirShards(members []rig.Member, running []actor) bool {
 	for _, m := range members {
 		for _, shard := range m.Shards {
 			if !slices.Contains(running, actor{Node: m.Name, Kind: "shard", Shard: shard}) {
@@ -140,7 +131,7 @@ func (s *clusterStage) weddingActors() []actor {
 }
 
 // ownerOf waits until a node runs a shard, and returns that node.
-func (s *clusterStage) ownerOf(shard int) *localcluster.Node {
+func (s *clusterStage) ownerOf(shard int) *rig.Node {
 	var running []actor
 	s.Until(fmt.Sprintf("shard %d has an owner", shard), pollInterval, func() bool {
 		running = s.actors(fmt.Sprint("kind=shard&shard=", shard))
@@ -150,7 +141,7 @@ func (s *clusterStage) ownerOf(shard int) *localcluster.Node {
 }
 
 // leader waits until a node other than the killed one leads the log, and returns that node.
-func (s *clusterStage) leader() (leader member) {
+func (s *clusterStage) leader() (leader rig.Member) {
 	s.Until("the log has a leader", pollInterval, func() bool {
 		for _, m := range s.members() {
 			if m.Log == "leader" && m.Name != s.outcome.Killed {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -98,12 +98,12 @@ func (s *clusterStage) ceremonyIn(r vendors.Receipt) string {
 }
 
 // awaitRecords waits until ClickHouse has the result of each delivery so far, and returns the figures.
-func (s *clusterStage) awaitRecords() (standing analytics.Standing) {
+func (s *clusterStage) awaitRecords() (standing model.Standing) {
 	want := uint64(len(s.changes) * len(clusterSuppliers))
 	s.Until(fmt.Sprintf("ClickHouse has %d deliveries", want), pollInterval, func() bool {
-		var report analytics.SLOReport
+		var report model.SLOReport
 		s.get("/api/slo?since=1h", &report)
-		if report.Source != analytics.Recorded || len(report.Rows) == 0 {
+		if report.Source != model.Recorded || len(report.Rows) == 0 {
 			return false
 		}
 		standing = report.Rows[0].Standing
@@ -122,7 +122,7 @@ func (s *clusterStage) showObjectives() {
 	s.outcome.SuccessRate = standing.Success.Rate
 	s.outcome.InTimeRate = standing.Latency.Rate
 	s.story.step("ClickHouse has recorded %d deliveries, and no dead letter", standing.Total)
-	row := func(name string, good uint64, objective analytics.Objective, sli analytics.SLI) string {
+	row := func(name string, good uint64, objective model.Objective, sli model.SLI) string {
 		verdict := s.story.paint(green, "met")
 		if !sli.Met {
 			verdict = s.story.paint(yellow, "missed")
@@ -131,13 +131,13 @@ func (s *clusterStage) showObjectives() {
 	}
 	s.story.table([]string{
 		"objective\tgoal\tactual\tresult",
-		row("delivered", standing.Delivered, analytics.ForSuccess, standing.Success),
-		row(fmt.Sprint("delivered within ", analytics.LatencyLimit), standing.InTime, analytics.ForLatency, standing.Latency),
+		row("delivered", standing.Delivered, model.ForSuccess, standing.Success),
+		row(fmt.Sprint("delivered within ", model.LatencyLimit), standing.InTime, model.ForLatency, standing.Latency),
 	})
 	if standing.Success.Met && standing.Latency.Met {
 		s.story.step("Both objectives are met, although the log's leader was killed")
 		return
 	}
-	late := standing.Bad(analytics.ForLatency)
-	s.story.fail(fmt.Sprintf("An objective is missed: %d of %d deliveries arrived late", late, standing.Of(analytics.ForLatency)))
+	late := standing.Bad(model.ForLatency)
+	s.story.fail(fmt.Sprintf("An objective is missed: %d of %d deliveries arrived late", late, standing.Of(model.ForLatency)))
 }

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -30,9 +29,7 @@ func (s *stage) confirmations() {
 	defer s.Vendors.Email.Faults().Add(vendors.Fault{Stage: "rcpt", Contains: baker.address(), Status: 550, Code: "no such mailbox"})()
 
 	s.story.begin("Amélie moves the wedding to 9 September. Four suppliers get a mail")
-	// Nobody can answer about a wedding that is over, so this date must lie ahead.
-	year := strconv.Itoa(time.Now().Year() + 1)
-	s.publish(milestone, "wedding.date_changed", id, strings.ReplaceAll(moved(6), "2027", year))
+	s.publish(milestone, "wedding.date_changed", id, s.moved(6))
 	reply := func(who supplier, message func(vendors.Receipt) bool, nth int, button, state, story string) {
 		s.answer(s.Receipts.await(s.Ctx, who.name+" gets a message", nth, message)[nth-1], button)
 		s.checkRow(who, "to be "+state, func(r row) bool { return r.State == state })
@@ -48,7 +45,7 @@ func (s *stage) confirmations() {
 		s.delivered(to, id)
 	}
 	s.story.step("The planner sees it live: 3 of 4 have confirmed, and the band must be replaced")
-	s.awaitLastNotice(year + "-09-09")
+	s.awaitLastNotice(s.dated("YYYY-09-09"))
 	s.replyInWords(baker)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -28,7 +29,7 @@ type Node struct {
 type ClickHouse interface {
 	Version(ctx context.Context) (string, error)
 	Summary(ctx context.Context, since time.Time) ([]analytics.IntegrationSummary, error)
-	SLO(ctx context.Context, q analytics.SLOQuery) (analytics.SLOReport, error)
+	SLO(ctx context.Context, q analytics.SLOQuery) (model.SLOReport, error)
 }
 
 var _ ClickHouse = (*analytics.Store)(nil)

@@ -12,9 +12,9 @@ import (
 
 // lateUpdate publishes a date change that occurred before the others. Every system has a newer date, so none gets it.
 func (s *stage) lateUpdate() {
-	const id, systems = "demo-date-late", 4
+	const id, systems = "demo-date-late", 5
 	s.story.begin("A phone that was offline for an hour sends its older change: 3 September")
-	late := wsclient.Event{ID: id, Type: "wedding.date_changed", Payload: json.RawMessage(moved(0)), OccurredAt: time.Now().Add(-time.Hour)}
+	late := wsclient.Event{ID: id, Type: "wedding.date_changed", Payload: json.RawMessage(s.moved(0)), OccurredAt: time.Now().Add(-time.Hour)}
 	var result struct {
 		Deliveries []struct{ Integration, Outcome, Reason string }
 	}
@@ -30,6 +30,6 @@ func (s *stage) lateUpdate() {
 		must.Failf("the older change was superseded for %d systems, want %d", s.result.Superseded, systems)
 	}
 	s.story.step("The older change loses: all %d deliveries are skipped as superseded", systems)
-	s.shootAt("2027-09-08T15:30:00+02:00")
+	s.shootAt(s.dated("YYYY-09-08T15:30:00+02:00"))
 	s.story.step("Studio Cloud still has the newest date, 8 September")
 }

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -14,10 +14,10 @@ import (
 // the wanted number of deliveries. The node must have started with the demo. The node counts only a delivery's
 // first outcome, so the dead letter list is used to find out which failures were replayed.
 func (s *stage) readNodeCounts(wanted uint64, r *Result) {
-	var report analytics.SLOReport
+	var report model.SLOReport
 	err := s.poll(func(ctx context.Context) (bool, error) {
-		report = analytics.SLOReport{}
-		if err := s.Node.Call(ctx, http.MethodGet, "/api/slo?by="+string(analytics.ByIntegration), nil, &report); err != nil {
+		report = model.SLOReport{}
+		if err := s.Node.Call(ctx, http.MethodGet, "/api/slo?by="+string(model.ByIntegration), nil, &report); err != nil {
 			return false, err
 		}
 		var dead struct{ Items []json.RawMessage }
@@ -33,7 +33,7 @@ func (s *stage) readNodeCounts(wanted uint64, r *Result) {
 		must.Do(err)
 	}
 	r.SuccessRate = float64(r.Delivered) / float64(max(1, r.Deliveries))
-	printTable(s.Out, "integration\tdelivered without replay\tdead-lettered", report.Rows, func(row analytics.SLORow) string {
+	printTable(s.Out, "integration\tdelivered without replay\tdead-lettered", report.Rows, func(row model.SLORow) string {
 		return fmt.Sprintf("%s\t%d\t%d", row.Key, row.Delivered, row.Dead)
 	})
 }

@@ -40,15 +40,14 @@ func (s *stage) ownTime() {
 		})
 		return got[0]
 	}
-	year := time.Now().Year() + 1 // nobody is notified about a wedding that is over
 	change(http.MethodPost, "/api/channels/"+herDashboard+"/publish", fmt.Sprintf(`{"id":"demo-items-1","type":"timeline.updated",
-		"payload":{"coupleId":"cpl_4Kd9n","coupleName":"Noor & Ivo","venue":"Old Mill","ceremonyTime":"%d-06-26T15:00:00+02:00"}}`, year))
+		"payload":{"coupleId":"cpl_4Kd9n","coupleName":"Noor & Ivo","venue":"Old Mill","ceremonyTime":"%d-06-26T15:00:00+02:00"}}`, s.year()))
 	s.story.begin("At Noor & Ivo's wedding, Pia the photographer starts 90 minutes before the ceremony")
 	change(http.MethodPatch, itemizedWedding+"/schedule",
 		`{"items":{"first-look":{"title":"First look","after":"ceremony","offset":-90,"duration":45,"participants":["`+photographer+`"]}}}`)
 	s.story.begin("The planner moves that ceremony from 15:00 to 16:00 too")
 	got := change(http.MethodPatch, itemizedWedding+"/schedule", `{"items":{"ceremony":{"title":"Ceremony","time":"16:00"}}}`)
-	s.checkOwnTime(got, time.Date(year, time.June, 26, 12, 30, 0, 0, time.UTC))
+	s.checkOwnTime(got, time.Date(s.year(), time.June, 26, 12, 30, 0, 0, time.UTC))
 	s.answer(got, "confirm") // or else she would be reminded
 }
 

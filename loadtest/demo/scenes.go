@@ -18,29 +18,31 @@ import (
 func (s *stage) timeline() {
 	s.story.begin("Amélie books the photographer for her ceremony at 15:00")
 	const booking, id = "demo-booking-1", "demo-timeline-1"
-	s.publish(dashboard, "booking.confirmed", booking, `{
+	s.publish(dashboard, "booking.confirmed", booking, s.dated(`{
 		"coupleId": "`+coupleID+`", "coupleName": "Amélie & Jonas", "venue": "Château de Vaux, Orangerie",
-		"ceremonyTime": "2027-06-19T15:00:00+02:00",
-		"schedule": [{"time": "13:30", "title": "First look"}, {"time": "15:00", "title": "Ceremony"}]}`)
+		"ceremonyTime": "YYYY-06-19T15:00:00+02:00",
+		"schedule": [{"time": "13:30", "title": "First look"}, {"time": "15:00", "title": "Ceremony"}]}`))
 	s.delivered(crm, booking)
-	before := s.shootAt("2027-06-19T15:00:00+02:00")
+	before := s.shootAt(s.dated("YYYY-06-19T15:00:00+02:00"))
 	s.story.step("Studio Cloud's simulated bridge has created her record")
 
-	s.story.begin("Amélie moves the ceremony from 15:00 to 16:00 on %s", dashboard)
-	s.publish(dashboard, "timeline.updated", id, `{
+	s.story.begin("Amélie moves the ceremony from 15:00 to 16:00 on %s", updates)
+	s.publish(updates, "timeline.updated", id, s.dated(`{
 		"coupleId": "`+coupleID+`",
-		"ceremonyTime": "2027-06-19T16:00:00+02:00", "previousCeremonyTime": "2027-06-19T15:00:00+02:00",
+		"ceremonyTime": "YYYY-06-19T16:00:00+02:00", "previousCeremonyTime": "YYYY-06-19T15:00:00+02:00",
 		"schedule": [{"time": "14:30", "title": "First look"}, {"time": "16:00", "title": "Ceremony"}],
-		"notes": "Grandmother Odile needs step-free access."}`)
+		"notes": "Grandmother Odile needs step-free access."}`))
 	s.story.step("Jonas sees it live")
-	s.delivered(crm, id)
+	passedOn := s.passedOn(id, dashboard)
+	s.story.step("The wedding has passed it on to %s, with her note", dashboard)
+	s.delivered(crm, passedOn)
 	s.story.step("Studio Cloud received it, signature verified")
-	invitation, ok := vendors.InvitationOf(s.delivered(guests, id)[0])
+	invitation, ok := vendors.InvitationOf(s.delivered(guests, passedOn)[0])
 	if !ok || invitation.Method != "REQUEST" {
 		must.Failf("the email has no iCalendar invitation")
 	}
 	s.story.step("The guests' email arrived over SMTP: %q with an invitation (METHOD %s, SEQUENCE %d)", invitation.Summary, invitation.Method, invitation.Sequence)
-	s.compareShoots(before, s.shootAt("2027-06-19T16:00:00+02:00"))
+	s.compareShoots(before, s.shootAt(s.dated("YYYY-06-19T16:00:00+02:00")))
 	s.ownTime()
 }
 
@@ -52,7 +54,7 @@ func (s *stage) capacity() {
 		sim.Faults().SpoilWebhooks(fault)
 		defer sim.Faults().SpoilWebhooks(vendors.WebhookFault{})
 		sent := must.Get(sim.Send(s.Ctx, s.Node.URL+"/api/webhooks/venuemaster/"+venue, vendors.Webhook{ID: "vm-capacity-1", Type: "capacity.changed", Data: map[string]any{
-			"venue_id": "ven_41", "venue_name": "Château de Vaux", "client_id": coupleID, "capacity": 110, "previous_capacity": 140,
+			"venue_id": "ven_41", "venue_name": "Château de Vaux, Orangerie", "client_id": coupleID, "capacity": 110, "previous_capacity": 140,
 			"reason": `Fire inspection: the <b onclick="steal()">west</b> door stays closed`,
 		}}))[0]
 		if sent.Status != want {
@@ -93,23 +95,29 @@ func (s *stage) capacity() {
 // late.
 func (s *stage) cascade() {
 	s.story.begin("Amélie and Jonas move the wedding to 4 September")
-	s.reach([]system{crm, phone.as("WhatsApp (template message)"), slack, guests}, s.move(1))
+	s.reach([]system{crm, location, phone.as("WhatsApp (template message)"), slack, guests}, s.move(1))
 	s.outage()
 	s.refusal()
 	s.lateUpdate()
 }
 
 // moved returns the payload of the nth date change.
-func moved(n int) string {
-	return fmt.Sprintf(`{"coupleId":%q,"coupleName":"Amélie & Jonas","venue":"Château de Vaux, Orangerie",
-		"ceremonyTime":"2027-09-%02dT15:30:00+02:00","previousCeremonyTime":"2027-09-%02dT15:30:00+02:00"}`,
+func (s *stage) moved(n int) string {
+	return fmt.Sprintf(s.dated(`{"coupleId":%q,"coupleName":"Amélie & Jonas","venue":"Château de Vaux, Orangerie",
+		"ceremonyTime":"YYYY-09-%02dT15:30:00+02:00","previousCeremonyTime":"YYYY-09-%02dT15:30:00+02:00"}`),
 		coupleID, 3+n, 2+n)
 }
 
 // move publishes the nth date change, and returns its ID.
-func (s *stage) move(n int) string {
-	id := "demo-date-" + strconv.Itoa(n)
-	s.publish(milestone, "wedding.date_changed", id, moved(n))
+func (s *stage) move(n int) string { return s.moveWithNote(n, "") }
+
+// moveWithNote is like move, and adds a note unless that is empty.
+func (s *stage) moveWithNote(n int, note string) string {
+	id, payload := "demo-date-"+strconv.Itoa(n), s.moved(n)
+	if note != "" {
+		payload = fmt.Sprintf(`{"notes":%q,%s`, note, strings.TrimPrefix(payload, "{"))
+	}
+	s.publish(milestone, "wedding.date_changed", id, payload)
 	return id
 }
 
@@ -126,19 +134,19 @@ func (s *stage) reach(systems []system, events ...string) {
 }
 
 // outage makes the CRM respond with 503 five times in a row. Its deliveries stay pending and then arrive in
-// order.
+// order. Each has a note, because a write that only repeats the wedding would be skipped.
 func (s *stage) outage() {
 	s.story.begin("Studio Cloud goes down: its next 5 calls fail with 503. The date changes three more times")
 	s.Vendors.StudioCloud.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable, Times: 5})
 	var events []string
 	for n := 2; n <= 4; n++ {
-		id := s.move(n)
+		id := s.moveWithNote(n, fmt.Sprintf("The registry office has offered %d September.", 3+n))
 		events = append(events, id)
-		for _, person := range []system{phone, slack, guests} {
-			s.delivered(person, id) // otherwise the next change could join this message
+		for _, other := range []system{location, phone, slack, guests} {
+			s.delivered(other, id) // otherwise the next change could join this message
 		}
 	}
-	s.story.step("WhatsApp, Slack and Email received all %d meanwhile", len(events))
+	s.story.step("VenueMaster, WhatsApp, Slack and Email received all %d meanwhile", len(events))
 	opened := s.healths.await(s.Ctx, "the breaker opens", 1, func(h event.Health) bool { return h.Integration == studio && h.State == event.Open })[0]
 	s.story.note("Studio Cloud's circuit breaker is open (%s); pending deliveries: %d", opened.Reason, opened.Waiting+int(opened.Parked))
 	s.reach([]system{crm.as("A probe succeeds and the circuit breaker closes: Studio Cloud")}, events...)
@@ -154,7 +162,7 @@ func (s *stage) refusal() {
 	restore := s.Vendors.WhatsApp.Faults().Add(vendors.Fault{Code: "132001"})
 	defer restore()
 	id := s.move(5)
-	s.reach([]system{crm, slack, guests}, id)
+	s.reach([]system{crm, location, slack, guests}, id)
 	var dead struct {
 		Items []struct {
 			Seq    uint64

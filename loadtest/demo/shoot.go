@@ -16,14 +16,6 @@ type shoot struct {
 	Timeline []struct{ Time, Title string } `json:"timeline"`
 }
 
-// withAllFields returns the CRM's settings, changed so that it also gets the couple's name.
-func withAllFields(raw json.RawMessage) json.RawMessage {
-	var settings map[string]any
-	must.Do(json.Unmarshal(raw, &settings))
-	settings["fields"] = "all"
-	return must.Get(json.Marshal(settings))
-}
-
 // shootAt reads the record from the CRM, and checks that it is complete and has the given date.
 func (s *stage) shootAt(date string) shoot {
 	var held shoot

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -55,6 +56,14 @@ type stage struct {
 	notices watchList[event.Event] // to the planner: answers and requests to call
 	healths watchList[event.Health]
 	due     watchList[expectedDelivery]
+}
+
+// year returns the year of the weddings. It lies ahead, because nobody is notified about a wedding that is over.
+func (s *stage) year() int { return s.begun.Year() + 1 }
+
+// dated replaces each YYYY in text with the year of the weddings.
+func (s *stage) dated(text string) string {
+	return strings.ReplaceAll(text, "YYYY", strconv.Itoa(s.year()))
 }
 
 // setUp connects the vendors and the clients.
@@ -125,7 +134,6 @@ func (s *stage) connectVendors() {
 		switch to {
 		case crm:
 			in.Owner = map[string]string{"supplierId": studioOwner}
-			in.Settings = withAllFields(in.Settings)
 		case location:
 			in.Channel = "couple:updates:{coupleId}"
 		case phone:
@@ -140,7 +148,7 @@ func (s *stage) connectVendors() {
 	s.route("timeline-guests", dashboard, "timeline.updated", email)
 	s.route("capacity", "couple:updates:*", "capacity.changed", caterer)
 	s.route("guests", "couple:updates:*", "guest_count.changed", venue)
-	s.route("cascade", "journey:milestone:{coupleId}", "wedding.date_changed", studio, whatsapp, caterer, email)
+	s.route("cascade", "journey:milestone:{coupleId}", "wedding.date_changed", studio, venue, whatsapp, caterer, email)
 	s.story.step("5 vendors connected: %s", strings.Join([]string{studio, venue, caterer, whatsapp, email}, ", "))
 }
 
@@ -153,6 +161,14 @@ func (s *stage) publish(channel, kind, id, payload string) {
 // seen waits until the viewer has received an event, and returns it.
 func (s *stage) seen(id string) event.Event {
 	return s.events.await(s.Ctx, "Jonas sees "+id, 1, func(e event.Event) bool { return e.ID == id })[0]
+}
+
+// passedOn waits until the wedding has passed an event's change on to a channel, and returns the ID that it has there.
+func (s *stage) passedOn(id, channel string) string {
+	return s.events.await(s.Ctx, id+" reaches "+channel, 1, func(e event.Event) bool {
+		cause := e.OwnIntent().Cause
+		return e.Channel == channel && cause != nil && cause.ID == id
+	})[0].ID
 }
 
 // expectedDelivery is a delivery that must arrive.

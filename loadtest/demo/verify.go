@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -55,11 +56,11 @@ func (s *stage) readClickHouse(wanted uint64, r *Result) {
 	printTable(s.Out, "integration\tvendor\tsent\tdelivered\tdead\tattempts\tp50\tp99", rows, func(r analytics.IntegrationSummary) string {
 		return fmt.Sprintf("%s\t%s\t%d\t%d\t%d\t%d\t%v\t%v", r.Integration, r.Vendor, r.Sent, r.Delivered, r.Dead, r.Attempts, round(r.P50), round(r.P99))
 	})
-	if skipped != r.Superseded {
-		must.Failf("demo: ClickHouse recorded %d skipped deliveries, want %d", skipped, r.Superseded)
+	if skipped < r.Superseded { // a wedding's own events can add more, if their recipients already have the change
+		must.Failf("demo: ClickHouse recorded %d skipped deliveries, want at least %d", skipped, r.Superseded)
 	}
 	err = s.poll(func(ctx context.Context) (bool, error) { // until the rate includes the replay
-		report, err := s.ClickHouse.SLO(ctx, analytics.SLOQuery{By: analytics.ByOverall, Since: s.begun, Now: time.Now().Add(time.Second)})
+		report, err := s.ClickHouse.SLO(ctx, analytics.SLOQuery{By: model.ByOverall, Since: s.begun, Now: time.Now().Add(time.Second)})
 		if err != nil || len(report.Rows) != 1 {
 			return false, err
 		}
@@ -79,7 +80,7 @@ func (s *stage) arrivals(r *Result) {
 	events, _ := s.events.now()
 	distinct := map[string]bool{}
 	for _, e := range events {
-		if e.Source == event.SystemSource { // how many changes one of a wedding's own updates combines depends on timing
+		if e.Source == event.SystemSource || e.OwnIntent().Cause != nil { // how many changes a wedding's own event combines depends on timing
 			continue
 		}
 		if distinct[e.ID] {

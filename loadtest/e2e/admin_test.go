@@ -6,11 +6,9 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -47,13 +45,13 @@ func TestLongAdminTour(t *testing.T) {
 		`{"type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"` + year + `-06-12T16:00:00+02:00"}}`,
 		`{"type":"timeline.updated","payload":{"coupleId":"c2","ceremonyTime":"` + year + `-06-19T15:00:00+02:00"}}`,
 	} {
-		if err := node.api.Publish(ctx, "supplier:dashboard:42", []byte(body)); err != nil {
+		if err := node.API.Publish(ctx, "supplier:dashboard:42", []byte(body)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	testkit.Eventually(t, "both deliveries to reach ClickHouse", func() (string, bool) {
 		var found struct{ Items []json.RawMessage }
-		if err := node.api.Call(ctx, http.MethodGet, "/api/deliveries?integration=sim-webhook", nil, &found); err != nil {
+		if err := node.API.Call(ctx, http.MethodGet, "/api/deliveries?integration=sim-webhook", nil, &found); err != nil {
 			return err.Error(), false
 		}
 		return strconv.Itoa(len(found.Items)) + " deliveries", len(found.Items) == 2
@@ -68,10 +66,10 @@ func TestClusterPage(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, browserTimeout)
 	all := startCluster(ctx, t)
-	awaitMembers(ctx, t, "n1 n2 n3", all...)
+	awaitMembers(ctx, t, all...)
 	var nodes []map[string]any
-	for i, s := range all {
-		nodes = append(nodes, map[string]any{"name": "n" + strconv.Itoa(i+1), "pid": s.proc.PID()})
+	for _, s := range all {
+		nodes = append(nodes, map[string]any{"name": s.Name, "pid": s.PID()})
 	}
 	runBrowserSuite(ctx, t, all[0], map[string]any{"suite": "trio", "vendors": map[string]string{}, "nodes": nodes})
 }
@@ -98,25 +96,16 @@ func connectAll(ctx context.Context, t *testing.T, node *testNode) map[string]st
 		if v == sims.StudioCloud {
 			in.Channel = "couple:updates:{coupleId}"
 		}
-		if err := node.api.Connect(ctx, in, secrets); err != nil {
+		if err := node.API.Connect(ctx, in, secrets); err != nil {
 			t.Fatal(err)
 		}
 		m.Targets = append(m.Targets, event.Target{Integration: in.ID})
 		addresses[v.Name()] = v.URL()
 	}
-	if err := node.api.Map(ctx, m); err != nil {
+	if err := node.API.Map(ctx, m); err != nil {
 		t.Fatal(err)
 	}
 	return addresses
-}
-
-func readKey(t *testing.T, node *testNode) string {
-	t.Helper()
-	key, err := os.ReadFile(filepath.Join(node.cfg.Dir, "api.key"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(key)
 }
 
 // browserResult is the driver's report on one page or flow.
@@ -133,7 +122,7 @@ const browserTimeout = 12 * time.Minute
 func runBrowserSuite(ctx context.Context, t *testing.T, node *testNode, config map[string]any) {
 	t.Helper()
 	testkit.Need(t, testkit.NodeJS, testkit.Chromium)
-	config["url"], config["key"] = node.proc.URL(), strings.TrimSpace(readKey(t, node))
+	config["url"], config["key"] = node.URL(), node.API.Key
 	config["shots"] = filepath.Join("..", "..", "coverage", "admin")
 	dir := filepath.Join("..", "js")
 	input, err := json.Marshal(config)

@@ -148,7 +148,7 @@ func TestLongBrowserReceivesPublishedEvents(t *testing.T) {
 	stranger, strangerReports := pageServer(t)
 	node := newTestNode(t, "--clickhouse", "off", "--set", "ws.origins="+server.URL, "--set", "ws.deflate=true")
 	node.start(ctx)
-	query := url.Values{"node": {node.proc.WebSocketURL()}, "channel": {"journey:milestone:c1"}}.Encode()
+	query := url.Values{"node": {node.WebSocketURL()}, "channel": {"journey:milestone:c1"}}.Encode()
 	browse(t, server.URL+"/?"+query)
 	browse(t, stranger.URL+"/?"+query)
 	awaitReports(ctx, t, reports, "subscribed", "listening")
@@ -158,18 +158,18 @@ func TestLongBrowserReceivesPublishedEvents(t *testing.T) {
 	publish := func(id string) {
 		t.Helper()
 		got := wedsync(ctx, t, "publish", "journey:milestone:c1", "timeline.updated",
-			`{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}`, "--json", "--id", id, "--addr", node.proc.URL(), "--data", node.cfg.Dir)
+			testkit.NextYear(`{"coupleId":"c1","ceremonyTime":"YYYY-06-12T16:00:00+02:00"}`), "--json", "--id", id, "--addr", node.URL(), "--data", node.Dir)
 		var receipt struct{ ID string }
 		if err := json.Unmarshal([]byte(got.stdout), &receipt); got.code != 0 || err != nil || receipt.ID != id {
 			t.Fatalf("wedsync publish: %+v", got)
 		}
-		shows = strings.TrimSpace(shows + "\n" + id + " timeline.updated 2027-06-12T16:00:00+02:00")
+		shows = strings.TrimSpace(shows + "\n" + id + testkit.NextYear(" timeline.updated YYYY-06-12T16:00:00+02:00"))
 		if texts := awaitReports(ctx, t, reports, "shown", "heard"); texts["shown"] != shows || texts["heard"] != id {
 			t.Errorf("the page shows %q and EventSource received %q, want %q and %q", texts["shown"], texts["heard"], shows, id)
 		}
 	}
 	publish("evt-browser")
-	node.proc.Kill()
+	node.Kill()
 	node.start(ctx)
 	publish("evt-after")
 	for range len(strangerReports) {

@@ -2,7 +2,6 @@ package e2e_test
 
 import (
 	"context"
-	"slices"
 	"testing"
 
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -16,7 +15,7 @@ func TestLongCallSheetsInTheBrowser(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, browserTimeout)
 	node := newTestNode(t, "--clickhouse", "off", "--set", "portal.accounts=agency-mail", "--set", "planner.mobile=+49 171 2345678")
-	node.cfg.Flags = slices.DeleteFunc(node.cfg.Flags, func(flag string) bool { return flag == "--insecure" }) // the pages must use their tokens
+	requireTokens(node.Node) // the pages must use their tokens
 	node.start(ctx)
 	runWithMail(ctx, t, node, "callSheets")
 }

@@ -7,77 +7,39 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"syscall"
 	"testing"
 	"time"
 
-	"github.com/ClickHouse/clickhouse-go/v2"
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/history"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// database is an embedded ClickHouse that the test runs, so that it survives when the node is killed.
-type database struct {
-	t      *testing.T
-	cfg    embedded.Config
-	server *embedded.Server
-	dsn    string
-}
-
-// newDatabase starts a database. If the engine is not installed, the test fails with installation instructions.
-func newDatabase(t *testing.T) *database {
+// newDatabase starts a ClickHouse that survives when the node is killed. If the engine is not installed, the test fails with
+// installation instructions.
+func newDatabase(t *testing.T) *rig.ClickHouse {
 	t.Helper()
 	testkit.Integration(t)
 	testkit.Need(t, testkit.ClickHouse)
-	d := &database{t: t, cfg: embedded.Config{Dir: t.TempDir()}}
-	d.start()
-	d.dsn = d.server.DSN()
+	db, err := rig.StartClickHouse(within(t, 2*time.Minute), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), time.Minute)
-		defer cancel()
-		if err := d.server.Stop(ctx); err != nil {
+		if err := db.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return d
-}
-
-// start starts the engine. A restart reuses the port and the data.
-func (d *database) start() {
-	d.t.Helper()
-	ctx := within(d.t, 2*time.Minute)
-	server, err := embedded.Start(ctx, d.cfg)
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	if d.dsn != "" && server.DSN() != d.dsn {
-		d.t.Fatal("the engine restarted at a different address")
-	}
-	d.server = server
-}
-
-// kill kills the engine with SIGKILL and prevents its automatic restart.
-func (d *database) kill() {
-	d.t.Helper()
-	if err := syscall.Kill(d.server.PID(), syscall.SIGKILL); err != nil {
-		d.t.Fatal(err)
-	}
-	if err := d.server.Stop(within(d.t, time.Minute)); err != nil {
-		d.t.Fatal(err)
-	}
+	return db
 }
 
 // openClickHouse opens a connection that is closed when the test finishes.
 func openClickHouse(t *testing.T, dsn string) driver.Conn {
 	t.Helper()
-	options, err := clickhouse.ParseDSN(dsn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	conn, err := clickhouse.Open(options)
+	conn, err := history.Open(dsn)
 	if err != nil {
 		t.Fatal(err)
 	}

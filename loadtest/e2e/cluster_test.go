@@ -29,13 +29,12 @@ const clusterLanes = 6 // number of channels; they are spread over the nodes
 
 func newTraffic(ctx context.Context, t *testing.T, nodes ...*testNode) *traffic {
 	t.Helper()
-	f := &traffic{t: t, sink: newSink(t, "crm"), load: newLoad(t, nil, clusterLanes)}
-	connect(ctx, t, nodes[0].api, f.sink)
+	f := &traffic{t: t, sink: newSink(t, "crm"), load: newLoad(t, clusterLanes, nodes...)}
+	connect(ctx, t, nodes[0].API, f.sink)
 	for _, s := range nodes {
-		f.load.nodes = append(f.load.nodes, s.api)
-		f.watchers = append(f.watchers, watch(ctx, t, s.proc.WebSocketURL(), "watcher at "+s.cfg.Addr, clusterLanes))
+		f.watchers = append(f.watchers, watch(ctx, t, s.WebSocketURL(), "watcher at "+s.Addr, clusterLanes))
 	}
-	f.load.begin(ctx, 0, 50*time.Millisecond)
+	f.load.begin(ctx, 50*time.Millisecond)
 	t.Cleanup(f.load.end)
 	return f
 }
@@ -63,27 +62,7 @@ func (f *traffic) finish(ctx context.Context) {
 		}
 		w.verify(f.t, accepted)
 	}
-	f.t.Logf("%d events, %d retried requests, %d duplicate deliveries", total, f.load.retries.Load(), repeats)
-}
-
-// awaitMembers waits until each node lists exactly the named members as up, with no replica still catching up.
-func awaitMembers(ctx context.Context, t *testing.T, names string, nodes ...*testNode) {
-	t.Helper()
-	for _, s := range nodes {
-		testkit.Eventually(t, s.cfg.Addr+" to list the members "+names, func() (string, bool) {
-			var members struct {
-				Items []struct{ Name, State, Log string }
-			}
-			err := s.api.Call(ctx, http.MethodGet, "/api/cluster/members", nil, &members)
-			var seen []string
-			for _, m := range members.Items {
-				if m.State == "up" && slices.Contains([]string{"leader", "replica", "none"}, m.Log) {
-					seen = append(seen, m.Name)
-				}
-			}
-			return fmt.Sprintf("%+v, %v", members, err), strings.Join(seen, " ") == names
-		})
-	}
+	f.t.Logf("%d events, %d duplicate deliveries", total, repeats)
 }
 
 // brokenClickHouse returns the DSN of a server that closes every connection immediately.
@@ -115,28 +94,29 @@ func brokenClickHouse(t *testing.T) string {
 func TestClusterMembershipChangesUnderLoad(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
-	all := startCluster(ctx, t)
+	cluster := newTestCluster(t, 3, "--clickhouse", "off")
+	all := cluster.start(ctx)
 	// With a ClickHouse configured, the edge node exports the recorder metrics that checkMetrics looks for.
-	edge := newTestNode(t, append(slices.Clone(all[0].cfg.Flags), "--name", "e1", "--bind", bindAddress(t), "--roles", "edge",
-		"--clickhouse", brokenClickHouse(t))...)
+	edge := cluster.add("e1", "edge")
+	edge.AddFlags("--clickhouse", brokenClickHouse(t))
 	edge.start(ctx)
 	nodes := append(slices.Clone(all), edge)
-	awaitMembers(ctx, t, "e1 n1 n2 n3", nodes...)
+	awaitMembers(ctx, t, nodes...)
 
 	f := newTraffic(ctx, t, nodes...)
 	f.awaitProgress(ctx)
 	edge.stop(ctx)
-	awaitMembers(ctx, t, "n1 n2 n3", all...)
+	awaitMembers(ctx, t, all...)
 	f.awaitProgress(ctx)
 	edge.start(ctx)
-	all[0].proc.Kill()
+	all[0].Kill()
 	f.awaitProgress(ctx)
 	all[0].start(ctx)
-	awaitMembers(ctx, t, "e1 n1 n2 n3", nodes...)
+	awaitMembers(ctx, t, nodes...)
 	all[1].stop(ctx)
 	f.awaitProgress(ctx)
 	all[1].start(ctx)
-	awaitMembers(ctx, t, "e1 n1 n2 n3", nodes...)
+	awaitMembers(ctx, t, nodes...)
 	checkPresence(ctx, t, nodes...)
 	f.awaitProgress(ctx)
 	f.finish(ctx)
@@ -156,9 +136,9 @@ func checkLive(ctx context.Context, t *testing.T, nodes ...*testNode) {
 				Silent []string
 				Rows   []struct{ Total, Delivered, Dead uint64 }
 			}
-			err := s.api.Call(ctx, http.MethodGet, "/api/live", nil, &live)
+			err := s.API.Call(ctx, http.MethodGet, "/api/live", nil, &live)
 			if err != nil || live.Source != "live" || len(live.Silent) > 0 || len(live.Rows) != 1 || live.Rows[0].Total == 0 {
-				return fmt.Sprintf("%s reports %+v, %v", s.cfg.Addr, live, err), false
+				return fmt.Sprintf("%s reports %+v, %v", s.Addr, live, err), false
 			}
 			counts[fmt.Sprint(live.Rows)] = true
 		}
@@ -173,7 +153,7 @@ func checkMetrics(ctx context.Context, t *testing.T, nodes ...*testNode) {
 	t.Helper()
 	var exported strings.Builder
 	for _, s := range nodes {
-		text, err := s.api.Send(ctx, http.MethodGet, "/metrics", nil)
+		text, err := s.API.Send(ctx, http.MethodGet, "/metrics", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -21,7 +21,7 @@ const (
 	killEarly  = 5
 	lanes      = 16                    // number of channels, each with its own publisher
 	lanePace   = 60 * time.Millisecond // minimum interval between events on a channel
-	laneAhead  = 8                     // how many events a publisher may be ahead of the vendor
+	laneAhead  = 8                     // how many events the publishers may be ahead of the vendor, for each channel
 )
 
 // fastRetries makes circuit breakers probe quickly, so that they open and close many times in one test. It also
@@ -83,7 +83,7 @@ func TestCrashUnderLoad(t *testing.T) {
 	ctx := within(t, 5*time.Minute)
 	random := seededRand(t)
 	db := newDatabase(t)
-	node := newTestNode(t, append([]string{"--clickhouse", db.dsn}, fastRetries...)...)
+	node := newTestNode(t, append([]string{"--clickhouse", db.DSN()}, fastRetries...)...)
 	steady, slow, flapping, lossy := newSink(t, "steady"), newSink(t, "slow"), newSink(t, "flapping"), newSink(t, "lossy")
 	sinks := []*sink{steady, slow, flapping, lossy}
 	slow.Faults().Add(vendors.Fault{Latency: event.Duration(60 * time.Millisecond), Jitter: event.Duration(60 * time.Millisecond)})
@@ -95,13 +95,13 @@ func TestCrashUnderLoad(t *testing.T) {
 	// Let the first migration finish. A kill during it leaves the schema locked for a minute, and then no later kill
 	// would interrupt a write to ClickHouse.
 	node.awaitComponent(ctx, "clickhouse", "ok")
-	connect(ctx, t, node.api, sinks...)
+	connect(ctx, t, node.API, sinks...)
 	watchers := []*watcher{
-		watch(ctx, t, node.proc.WebSocketURL(), "watcher 1", lanes), watch(ctx, t, node.proc.WebSocketURL(), "watcher 2", lanes),
+		watch(ctx, t, node.WebSocketURL(), "watcher 1", lanes), watch(ctx, t, node.WebSocketURL(), "watcher 2", lanes),
 	}
-	l := newLoad(t, node.api, lanes)
-	l.beforePublish = func(ctx context.Context, channel, n int) { steady.awaitCount(ctx, l.stop, channel, n-laneAhead) }
-	l.begin(ctx, 0, lanePace)
+	l := newLoad(t, lanes, node)
+	l.awaited = steady
+	l.begin(ctx, lanePace)
 	defer l.end()
 	early := 0
 	wanted := int(envNumber(t, "WEDSYNC_E2E_KILLS", kills))
@@ -111,11 +111,11 @@ func TestCrashUnderLoad(t *testing.T) {
 			t.Fatal(err)
 		}
 		pause(ctx, t, time.Duration(random.Int64N(int64(killWithin))))
-		node.proc.Kill()
+		node.Kill()
 		if i%killEarly == 0 {
 			node.launch()
 			pause(ctx, t, time.Duration(random.Int64N(int64(killWithin))))
-			node.proc.Kill()
+			node.Kill()
 			early++
 		}
 		node.launch()
@@ -141,12 +141,12 @@ func TestCrashUnderLoad(t *testing.T) {
 	for _, s := range sinks {
 		repeats[s.id] = s.verify(t, accepted)
 	}
-	checkRecords(ctx, t, db.dsn, accepted, sinks...)
+	checkRecords(ctx, t, db.DSN(), accepted, sinks...)
 	checkNoDeadLetters(ctx, t, node)
 	node.stop(ctx)
-	t.Logf("%d kills while serving and %d while starting, %d events, %d deliveries; duplicate deliveries %v; %d retried requests, %d of them duplicates; "+
-		"%d events recovered over %d WebSocket resubscriptions; the kills took %v, the test %v",
-		wanted, early, total, total*len(sinks), repeats, l.retries.Load(), l.duplicate.Load(), watchers[0].recovered, watchers[0].resubscribed,
+	t.Logf("%d kills while serving and %d while starting, %d events, %d deliveries; duplicate deliveries %v; %d duplicate publishes; "+
+		"the kills took %v, the test %v",
+		wanted, early, total, total*len(sinks), repeats, l.duplicates.Load(),
 		killed.Round(time.Second), time.Since(begun).Round(time.Second))
 }
 
@@ -173,16 +173,16 @@ func TestCrashWithEmbeddedClickHouse(t *testing.T) {
 	stopFlapping := flap(flapping, 300*time.Millisecond, 300*time.Millisecond)
 	defer stopFlapping()
 	node.start(ctx)
-	connect(ctx, t, node.api, steady, flapping)
-	l := newLoad(t, node.api, lanes)
-	l.beforePublish = func(ctx context.Context, channel, n int) { steady.awaitCount(ctx, l.stop, channel, n-laneAhead) }
-	l.begin(ctx, 0, 20*time.Millisecond)
+	connect(ctx, t, node.API, steady, flapping)
+	l := newLoad(t, lanes, node)
+	l.awaited = steady
+	l.begin(ctx, 20*time.Millisecond)
 	defer l.end()
 	for range kills {
 		// Wait until the node is writing to ClickHouse, so that the kill can interrupt a write.
 		node.awaitComponent(ctx, "clickhouse", "ok")
 		pause(ctx, t, time.Duration(random.Int64N(int64(1500*time.Millisecond))))
-		node.proc.Kill()
+		node.Kill()
 		node.start(ctx)
 	}
 	l.end()
@@ -195,7 +195,7 @@ func TestCrashWithEmbeddedClickHouse(t *testing.T) {
 		s.verify(t, accepted)
 	}
 	node.awaitComponent(ctx, "clickhouse", "ok")
-	dsn, err := embedded.Find(node.cfg.Dir)
+	dsn, err := embedded.Find(node.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}

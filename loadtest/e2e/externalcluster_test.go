@@ -1,9 +1,6 @@
 package e2e_test
 
 import (
-	"bytes"
-	"crypto/rand"
-	"encoding/base64"
 	"fmt"
 	"net/http"
 	"os"
@@ -24,33 +21,20 @@ func TestClusterOnExternalLog(t *testing.T) {
 	ctx := within(t, 4*time.Minute)
 	binary(t) // builds it before the servers start
 	servers := natstest.ServeCluster(t)
-	key := make([]byte, 32)
-	_, _ = rand.Read(key) // never fails
-	binds := []string{bindAddress(t), bindAddress(t), bindAddress(t)}
-	var nodes []*testNode
-	for i, own := range [][]string{{"--name", "n1"}, {"--name", "n2", "--roles", "worker"}, {"--name", "e1", "--roles", "edge"}} {
-		s := newTestNode(t, slices.Concat(own, servers.Flags(), []string{
-			"--bind", binds[i], "--join", binds[0] + "," + binds[1], "--cluster-key", base64.StdEncoding.EncodeToString(key), "--clickhouse", "off",
-		})...)
-		s.launch()
-		nodes = append(nodes, s)
-	}
+	cluster := newTestCluster(t, 2, append(servers.Flags(), "--clickhouse", "off")...)
+	cluster.Node("n2").AddFlags("--roles", "worker")
+	cluster.add("e1", "edge")
+	nodes := cluster.start(ctx)
 	for _, s := range nodes {
-		if s.ready(ctx); s.api.Key != nodes[0].api.Key {
+		if s.API.Key != nodes[0].API.Key {
 			t.Fatal("the nodes have different API keys")
 		}
 	}
-	awaitMembers(ctx, t, "e1 n1 n2", nodes...)
-	var members struct {
-		Items []struct {
-			Roles  []string
-			Shards []int
-		}
-	}
+	awaitMembers(ctx, t, nodes...)
 	testkit.Eventually(t, "shards on every node except the edge", func() (string, bool) {
-		err := nodes[2].api.Call(ctx, http.MethodGet, "/api/cluster/members", nil, &members)
+		members, err := nodes[2].Members(ctx)
 		var got []string
-		for _, m := range members.Items {
+		for _, m := range members {
 			got = append(got, fmt.Sprint(m.Roles, len(m.Shards) > 0))
 		}
 		return fmt.Sprint(got, err), slices.Equal(got, []string{"[edge] false", "[worker edge] true", "[worker] true"})
@@ -64,7 +48,7 @@ func TestClusterOnExternalLog(t *testing.T) {
 		return err, err == nil
 	})
 	servers.Process(leader).Kill()
-	nodes[1].proc.Kill()
+	nodes[1].Kill()
 	f.awaitProgress(ctx)
 	testkit.Eventually(t, "the dead server to be reported", func() (string, bool) {
 		r, err := nodes[0].readiness(ctx)
@@ -73,15 +57,15 @@ func TestClusterOnExternalLog(t *testing.T) {
 	f.finish(ctx)
 
 	testkit.Eventually(t, "an explanation of members remove", func() (error, bool) {
-		err := nodes[0].api.Call(ctx, http.MethodDelete, "/api/cluster/members/n2", nil, nil)
+		err := nodes[0].API.Call(ctx, http.MethodDelete, "/api/cluster/members/n2", nil, nil)
 		return err, strings.Contains(fmt.Sprint(err), "needs no removal")
 	})
 	for _, s := range nodes {
-		if said, err := os.ReadFile(s.stderrPath); err != nil || bytes.Contains(said, []byte(servers.Password)) {
-			t.Errorf("%s has the password, or cannot be read: %v", s.stderrPath, err)
+		if said, err := s.Log(); err != nil || said == "" || strings.Contains(said, servers.Password) {
+			t.Errorf("the output of %s has the password, or is missing: %v", s.Name, err)
 		}
-		if _, err := os.Stat(filepath.Join(s.cfg.Dir, "log")); err == nil {
-			t.Errorf("%s has a log", s.cfg.Dir)
+		if _, err := os.Stat(filepath.Join(s.Dir, "log")); err == nil {
+			t.Errorf("%s has a log", s.Dir)
 		}
 	}
 }

@@ -89,7 +89,11 @@ func (l *externalLog) awaitStored(ctx context.Context, count uint64, prefixes ..
 // publishNumber publishes a channel's numbered event.
 func (s *testNode) publishNumber(ctx context.Context, channel, number int) {
 	s.t.Helper()
-	if err := newLoad(s.t, s.api, channel+1).publishUntilAccepted(ctx, channel, number); err != nil {
+	err := testkit.Eventually(s.t, "a response to "+eventID(channel, number), func() (error, bool) {
+		_, err := s.Publish(ctx, channelName(channel), paddedEvent(eventID(channel, number), 0))
+		return err, err == nil || !isTemporary(err)
+	})
+	if err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -97,7 +101,7 @@ func (s *testNode) publishNumber(ctx context.Context, channel, number int) {
 // control sends a command, such as "pause", to an integration.
 func (s *testNode) control(ctx context.Context, integration, command string, body any) {
 	s.t.Helper()
-	if err := s.api.Call(ctx, http.MethodPost, "/api/integrations/"+integration+"/"+command, body, nil); err != nil {
+	if err := s.API.Call(ctx, http.MethodPost, "/api/integrations/"+integration+"/"+command, body, nil); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -123,7 +127,7 @@ func (s *testNode) awaitDelivery(ctx context.Context, to *sink, channel, number 
 	id := eventID(channel, number)
 	testkit.Eventually(s.t, fmt.Sprintf("the delivery of %s to %s to reach the expected status", id, to.id), func() (string, bool) {
 		var progress struct{ Deliveries []deliveryStatus }
-		err := s.api.Call(ctx, http.MethodGet, "/api/events/"+id+"?channel="+channelName(channel), nil, &progress)
+		err := s.API.Call(ctx, http.MethodGet, "/api/events/"+id+"?channel="+channelName(channel), nil, &progress)
 		for _, status = range progress.Deliveries {
 			if status.Integration == to.id && ok(status) {
 				return "", true

@@ -39,10 +39,10 @@ func TestEventLogMakesRoom(t *testing.T) {
 	node := newTestNode(t, "--clickhouse", "off", "--set", "log.eventBytes=16MiB")
 	a := newSink(t, "a")
 	node.start(ctx)
-	connect(ctx, t, node.api, a)
+	connect(ctx, t, node.API, a)
 	const total, padding = 320, 60_000
 	for n := 1; n <= total; n++ {
-		if err := node.api.Publish(ctx, channelName(0), paddedEvent(eventID(0, n), padding)); err != nil {
+		if err := node.API.Publish(ctx, channelName(0), paddedEvent(eventID(0, n), padding)); err != nil {
 			t.Fatalf("event %d: %v", n, err)
 		}
 		if err := a.Wait(ctx, n); err != nil {
@@ -53,14 +53,13 @@ func TestEventLogMakesRoom(t *testing.T) {
 
 	node.stop(ctx)
 	node.start(ctx)
-	l := newLoad(t, node.api, 1)
-	l.extra = padding // only the same payload is a duplicate
-	l.begin(ctx, total+1, 0)
-	l.wait()
+	l := newLoad(t, 1, node)
+	l.padding = padding // only the same payload is a duplicate
+	l.publish(ctx, total+1)
 	if err := a.Wait(ctx, total+1); err != nil {
 		t.Error(err)
 	}
-	if repeats, duplicates := a.verify(t, []int{total + 1}), int(l.duplicate.Load()); repeats > 0 || duplicates != total {
+	if repeats, duplicates := a.verify(t, []int{total + 1}), int(l.duplicates.Load()); repeats > 0 || duplicates != total {
 		t.Errorf("%d deliveries were sent twice, and %d events were reported as duplicates; want 0 and %d", repeats, duplicates, total)
 	}
 	checkNoDeadLetters(ctx, t, node)
@@ -79,8 +78,8 @@ func TestEventLogFull(t *testing.T) {
 	a := newSink(t, "a")
 	recovers := a.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	node.start(ctx)
-	connect(ctx, t, node.api, a)
-	accepted, refusal := fill(ctx, t, node.api, 0, 1000, 60_000)
+	connect(ctx, t, node.API, a)
+	accepted, refusal := fill(ctx, t, node.API, 0, 1000, 60_000)
 	var problem struct {
 		Type, Title, Detail, Code string
 		Status                    int
@@ -98,7 +97,7 @@ func TestEventLogFull(t *testing.T) {
 		t.Error(err)
 	}
 	testkit.Eventually(t, "the log to accept the rejected event", func() (any, bool) {
-		err := node.api.Publish(ctx, channelName(0), paddedEvent(eventID(0, accepted+1), 60_000))
+		err := node.API.Publish(ctx, channelName(0), paddedEvent(eventID(0, accepted+1), 60_000))
 		return err, err == nil
 	})
 	if err := a.Wait(ctx, accepted+1); err != nil {
@@ -122,11 +121,10 @@ func TestMailboxesFull(t *testing.T) {
 	down, steady := newSink(t, "down"), newSink(t, "steady")
 	recovers := down.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	node.start(ctx)
-	connect(ctx, t, node.api, down, steady)
-	l := newLoad(t, node.api, 8)
-	l.extra = 4000
-	l.begin(ctx, 60, 0)
-	l.wait()
+	connect(ctx, t, node.API, down, steady)
+	l := newLoad(t, 8, node)
+	l.padding = 4000
+	l.publish(ctx, 60)
 	testkit.Eventually(t, "the full log to reject a write", func() (float64, bool) {
 		retries := node.metric(ctx, "wedsync_log_write_retries_total")
 		return retries, retries > 0
@@ -152,9 +150,10 @@ func TestLongRecordLogFull(t *testing.T) {
 	node := newTestNode(t, "--clickhouse", "off", "--set", "log.maxStore=85MiB", "--set", "log.eventBytes=64MiB", "--set", "log.workBytes=16MiB")
 	a := newSink(t, "a")
 	node.start(ctx)
-	connect(ctx, t, node.api, a)
-	l := newLoad(t, node.api, 16)
-	l.begin(ctx, 0, 0)
+	connect(ctx, t, node.API, a)
+	l := newLoad(t, 16, node)
+	l.awaited = a // so that the events so far are a measure of the records
+	l.begin(ctx, 0)
 	defer l.end()
 	testkit.EventuallyWithin(t, 3*time.Minute, "the oldest records to be removed", func() (float64, bool) {
 		removed := node.metric(ctx, `wedsync_log_removed_total{part="records"}`)

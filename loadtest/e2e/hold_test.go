@@ -21,7 +21,7 @@ func connectWithQuietHours(ctx context.Context, t *testing.T, node *testNode, s 
 	t.Helper()
 	in, secrets := s.Integration(s.id)
 	in.Limits.PerSecond, in.Limits.Burst = 1000, 1000
-	if err := node.api.Connect(ctx, in, secrets); err != nil {
+	if err := node.API.Connect(ctx, in, secrets); err != nil {
 		t.Fatal(err)
 	}
 	now := time.Now().UTC()
@@ -30,7 +30,7 @@ func connectWithQuietHours(ctx context.Context, t *testing.T, node *testNode, s 
 		{ID: "day-" + s.id, Pattern: "e2e:lane:*", When: "(payload.guestCount ?? 0) == 0", Targets: []event.Target{{Integration: s.id}}},
 		{ID: "night-" + s.id, Pattern: "e2e:lane:*", When: "(payload.guestCount ?? 0) > 0", Targets: []event.Target{{Integration: s.id, QuietHours: quiet}}},
 	} {
-		if err := node.api.Map(ctx, m); err != nil {
+		if err := node.API.Map(ctx, m); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -40,7 +40,7 @@ func connectWithQuietHours(ctx context.Context, t *testing.T, node *testNode, s 
 func publishQuiet(ctx context.Context, t *testing.T, node *testNode) {
 	t.Helper()
 	body := strings.Replace(string(paddedEvent(eventID(0, 1), 0)), `"venue":`, `"guestCount":120,"venue":`, 1)
-	if err := node.api.Publish(ctx, channelName(0), []byte(body)); err != nil {
+	if err := node.API.Publish(ctx, channelName(0), []byte(body)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -92,7 +92,7 @@ func TestLongHeldDeliveryIsNotOvertaken(t *testing.T) {
 	const routed = "wedsync_events_routed_total"
 	for i := range 20 {
 		before := node.metric(ctx, routed)
-		if err := node.api.Publish(ctx, fmt.Sprint("e2e:other:", i), paddedEvent("other", 0)); err != nil {
+		if err := node.API.Publish(ctx, fmt.Sprint("e2e:other:", i), paddedEvent("other", 0)); err != nil {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "another channel's event to be routed", func() (float64, bool) {
@@ -127,7 +127,7 @@ func TestLongHoldAffectsOnlyItsLane(t *testing.T) {
 	connectWithQuietHours(ctx, t, node, crm)
 	publishQuiet(ctx, t, node)
 	log.awaitStored(ctx, 1, heldPrefix)
-	connect(ctx, t, node.api, venue)
+	connect(ctx, t, node.API, venue)
 	deliver := func(channel int) {
 		node.deliver(ctx, crm, channel, 1)
 		node.awaitDelivery(ctx, venue, channel, 1, deliveryStatus.finished)

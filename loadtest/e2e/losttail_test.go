@@ -38,11 +38,11 @@ func TestLongNewEventsArriveAfterALostTail(t *testing.T) {
 				awaitArrival(t, witness, uint64(to))
 			}
 			node.start(ctx)
-			connect(ctx, t, node.api, crm, witness)
+			connect(ctx, t, node.API, crm, witness)
 			publish(1, lastKept)
 			node.awaitDelivery(ctx, crm, 0, lastKept, deliveryStatus.finished)
 			node.stop(ctx)
-			restore := saveStreams(t, node.cfg.Dir, c.streams)
+			restore := saveStreams(t, node.Dir, c.streams)
 
 			node.start(ctx)
 			if c.pending {

@@ -48,12 +48,12 @@ func TestClusterTakesAMailboxOver(t *testing.T) {
 	ctx := within(t, 5*time.Minute)
 	provider := imaptest.StartProvider(t)
 	all := startCluster(ctx, t)
-	awaitMembers(ctx, t, "n1 n2 n3", all...)
+	awaitMembers(ctx, t, all...)
 	asked := all[0]
 	call := func(request string, in map[string]any) {
 		t.Helper()
 		method, path, _ := strings.Cut(request, " ")
-		if err := asked.api.Call(ctx, method, path, in, nil); err != nil {
+		if err := asked.API.Call(ctx, method, path, in, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -75,7 +75,7 @@ func TestClusterTakesAMailboxOver(t *testing.T) {
 			var rows struct {
 				Items []struct{ Remarks []struct{ Text string } }
 			}
-			if err := asked.api.Call(ctx, http.MethodGet, "/api/weddings/w1/recipients", nil, &rows); err != nil {
+			if err := asked.API.Call(ctx, http.MethodGet, "/api/weddings/w1/recipients", nil, &rows); err != nil {
 				return []string{err.Error()}, false
 			}
 			for _, r := range rows.Items[0].Remarks {
@@ -89,7 +89,7 @@ func TestClusterTakesAMailboxOver(t *testing.T) {
 		t.Helper()
 		return testkit.Eventually(t, "exactly one node to read the mailbox", func() (int, bool) {
 			var jobs struct{ Items []struct{ Node string } }
-			if err := asked.api.Call(ctx, http.MethodGet, "/api/actors?kind=job&id=mailbox:mail", nil, &jobs); err != nil || len(jobs.Items) != 1 {
+			if err := asked.API.Call(ctx, http.MethodGet, "/api/actors?kind=job&id=mailbox:mail", nil, &jobs); err != nil || len(jobs.Items) != 1 {
 				return len(jobs.Items), false
 			}
 			n, _ := strconv.Atoi(strings.TrimPrefix(jobs.Items[0].Node, "n"))
@@ -102,7 +102,7 @@ func TestClusterTakesAMailboxOver(t *testing.T) {
 	gone := reader()
 	asked = all[(gone+1)%len(all)]
 	reply() // the node may die while it handles this one
-	all[gone].proc.Kill()
+	all[gone].Kill()
 	reply()
 	awaitReplies()
 	if reader() == gone {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -18,20 +18,23 @@ func TestCrashOfClickHouse(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
 	db := newDatabase(t)
-	node := newTestNode(t, "--clickhouse", db.dsn)
+	node := newTestNode(t, "--clickhouse", db.DSN())
 	a, b := newSink(t, "a"), newSink(t, "b")
 	node.start(ctx)
-	connect(ctx, t, node.api, a, b)
+	connect(ctx, t, node.API, a, b)
 	const lanes = 8
-	l := newLoad(t, node.api, lanes)
-	l.begin(ctx, 0, 40*time.Millisecond)
+	l := newLoad(t, lanes, node)
+	l.awaited = a // a backlog would only delay the checks
+	l.begin(ctx, 100*time.Millisecond)
 	defer l.end()
 	node.awaitComponent(ctx, "clickhouse", "ok")
 	if err := a.Wait(ctx, 50); err != nil {
 		t.Fatal(err)
 	}
 
-	db.kill()
+	if err := db.Kill(ctx); err != nil {
+		t.Fatal(err)
+	}
 	down := time.NewTimer(outage)
 	defer down.Stop()
 	// awaitComponent also requires a 2xx status, so the node is still ready for requests.
@@ -51,7 +54,9 @@ func TestCrashOfClickHouse(t *testing.T) {
 		t.Errorf("at the end of the outage, /readyz returned %+v, %v", r, err)
 	}
 	during := a.Counts().Distinct - before
-	db.start()
+	if err := db.Restart(ctx); err != nil {
+		t.Fatal(err)
+	}
 	node.awaitComponent(ctx, "clickhouse", "ok")
 	l.end()
 	accepted, total := l.byChannel(), l.total()
@@ -63,7 +68,7 @@ func TestCrashOfClickHouse(t *testing.T) {
 			t.Errorf("%s: %d deliveries were sent twice", s.id, repeats)
 		}
 	}
-	checkRecords(ctx, t, db.dsn, accepted, a, b)
+	checkRecords(ctx, t, db.DSN(), accepted, a, b)
 	node.stop(ctx)
 	t.Logf("%d events, %d delivered to each vendor while ClickHouse was down", total, during)
 }
@@ -76,12 +81,11 @@ func TestHangingVendor(t *testing.T) {
 	node := newTestNode(t, "--clickhouse", "off", "--set", "delivery.timeout=5m")
 	hanging, a, b := newSink(t, "hanging"), newSink(t, "a"), newSink(t, "b")
 	node.start(ctx)
-	connect(ctx, t, node.api, hanging, a, b)
+	connect(ctx, t, node.API, hanging, a, b)
 	hanging.Faults().Add(vendors.Fault{Hang: true})
 	const lanes, each = 120, 5
-	l := newLoad(t, node.api, lanes)
-	l.begin(ctx, each, 0)
-	l.wait()
+	l := newLoad(t, lanes, node)
+	l.publish(ctx, each)
 	awaitInFlight(ctx, t, node, hanging, 20)
 	accepted, total := l.byChannel(), l.total()
 	for _, s := range []*sink{a, b} {
@@ -114,10 +118,9 @@ func TestWithoutClickHouse(t *testing.T) {
 	node := newTestNode(t, "--clickhouse", "off")
 	a := newSink(t, "a")
 	node.start(ctx)
-	connect(ctx, t, node.api, a)
-	l := newLoad(t, node.api, 4)
-	l.begin(ctx, 25, 0)
-	l.wait()
+	connect(ctx, t, node.API, a)
+	l := newLoad(t, 4, node)
+	l.publish(ctx, 25)
 	if err := a.Wait(ctx, l.total()); err != nil {
 		t.Fatal(err)
 	}
@@ -125,17 +128,17 @@ func TestWithoutClickHouse(t *testing.T) {
 	if c := r.Components["clickhouse"]; err != nil || r.Status != "degraded" || c.Status != "degraded" || c.Detail == "" {
 		t.Errorf("/readyz returned %+v, %v; want degraded with an explanation", r, err)
 	}
-	var report analytics.SLOReport
-	if err := node.api.Call(ctx, http.MethodGet, "/api/slo", nil, &report); err != nil || report.Source != analytics.Live || report.Why == "" {
+	var report model.SLOReport
+	if err := node.API.Call(ctx, http.MethodGet, "/api/slo", nil, &report); err != nil || report.Source != model.Live || report.Why == "" {
 		t.Errorf("SLO report without ClickHouse: %+v, %v", report, err)
 	}
-	if err := node.api.Call(ctx, http.MethodGet, "/api/slo?by=wedding", nil, nil); err == nil {
+	if err := node.API.Call(ctx, http.MethodGet, "/api/slo?by=wedding", nil, nil); err == nil {
 		t.Error("an SLO report by wedding succeeded without ClickHouse")
 	}
 	node.stop(ctx)
 	db := newDatabase(t)
-	node.addFlags("--clickhouse", db.dsn)
+	node.AddFlags("--clickhouse", db.DSN())
 	node.start(ctx)
-	checkRecords(ctx, t, db.dsn, l.byChannel(), a)
+	checkRecords(ctx, t, db.DSN(), l.byChannel(), a)
 	node.stop(ctx)
 }

@@ -5,12 +5,10 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/edge/ws"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -38,7 +36,7 @@ func TestLongPeopleSignInInTheBrowser(t *testing.T) {
 	check(err)
 	t.Cleanup(func() { check(mail.Close()) })
 	in, secrets := mail.Integration("mail")
-	check(node.api.Connect(ctx, in, secrets))
+	check(node.API.Connect(ctx, in, secrets))
 	runBrowserSuite(ctx, t, node, map[string]any{"suite": "people", "issuer": issuer, "vendors": map[string]string{"email": mail.URL()}})
 	node.stop(ctx)
 }
@@ -55,26 +53,20 @@ func TestRemovalEndsLiveConnectionsOnEveryNode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	var all []*testNode
-	seeds := []string{bindAddress(t), bindAddress(t), bindAddress(t)}
-	for i, name := range []string{"n1", "n2", "n3"} {
-		n := newTestNode(t, "--name", name, "--bind", seeds[i], "--join", strings.Join(seeds, ","), "--cluster-key", strings.Repeat("A", 42)+"E=", "--clickhouse", "off")
-		n.cfg.Flags = slices.DeleteFunc(n.cfg.Flags, func(flag string) bool { return flag == "--insecure" })
-		n.launch()
-		all = append(all, n)
+	cluster := newTestCluster(t, 3, "--clickhouse", "off")
+	for _, n := range cluster.Nodes {
+		requireTokens(n)
 	}
-	for _, n := range all {
-		n.ready(ctx)
-	}
-	awaitMembers(ctx, t, "n1 n2 n3", all...)
+	all := cluster.start(ctx)
+	awaitMembers(ctx, t, all...)
 	var made struct{ ID, URL string }
-	check(all[0].api.Call(ctx, http.MethodPost, "/api/people", map[string]any{"email": "katrin@lindenhof.test", "name": "Katrin", "role": "admin", "quiet": true}, &made))
-	check(all[1].api.Call(ctx, http.MethodPost, "/api/people/"+made.ID+"/sign-in-link", nil, &made))
+	check(all[0].API.Call(ctx, http.MethodPost, "/api/people", map[string]any{"email": "katrin@lindenhof.test", "name": "Katrin", "role": "admin", "quiet": true}, &made))
+	check(all[1].API.Call(ctx, http.MethodPost, "/api/people/"+made.ID+"/sign-in-link", nil, &made))
 	jar, _ := cookiejar.New(nil) // never fails; it ignores ports
 	browser := &http.Client{Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	get := func(n *testNode, path string, want int) io.Reader {
 		t.Helper()
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.proc.URL()+path, http.NoBody)
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.URL()+path, http.NoBody)
 		check(err)
 		resp, err := browser.Do(req)
 		if check(err); resp.StatusCode != want {
@@ -83,16 +75,16 @@ func TestRemovalEndsLiveConnectionsOnEveryNode(t *testing.T) {
 		t.Cleanup(func() { _ = resp.Body.Close() })
 		return resp.Body
 	}
-	get(all[2], strings.TrimPrefix(made.URL, all[1].proc.URL()), http.StatusOK)
+	get(all[2], strings.TrimPrefix(made.URL, all[1].URL()), http.StatusOK)
 	page := get(all[1], "/admin/people/live", http.StatusOK)
 	token, err := io.ReadAll(get(all[1], "/admin/channel/supplier:dashboard:42/token", http.StatusOK))
 	check(err)
-	socket := "ws" + strings.TrimPrefix(all[2].proc.URL(), "http") + ws.Path
+	socket := all[2].WebSocketURL()
 	tail, err := wsclient.Dial(ctx, socket, string(token))
 	check(err)
 	defer tail.Close()
 
-	check(all[0].api.Call(ctx, http.MethodDelete, "/api/people/"+made.ID, nil, nil))
+	check(all[0].API.Call(ctx, http.MethodDelete, "/api/people/"+made.ID, nil, nil))
 	for _, n := range all {
 		get(n, "/admin/people", http.StatusSeeOther)
 	}

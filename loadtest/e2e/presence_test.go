@@ -24,7 +24,7 @@ func checkPresence(ctx context.Context, t *testing.T, nodes ...*testNode) {
 		}
 	}()
 	for i, s := range nodes {
-		client := centrifuge.NewProtobufClient(s.proc.WebSocketURL(), centrifuge.Config{
+		client := centrifuge.NewProtobufClient(s.WebSocketURL(), centrifuge.Config{
 			ReadTimeout: testkit.Timeout, HandshakeTimeout: testkit.Timeout, WriteTimeout: testkit.Timeout,
 		})
 		clients = append(clients, client)
@@ -46,12 +46,12 @@ func checkPresence(ctx context.Context, t *testing.T, nodes ...*testNode) {
 		select {
 		case <-there:
 		case <-ctx.Done():
-			t.Fatalf("%s: cannot subscribe: %v", s.cfg.Addr, ctx.Err())
+			t.Fatalf("%s: cannot subscribe: %v", s.Addr, ctx.Err())
 		}
 		subs = append(subs, sub)
 	}
 	for i, sub := range subs {
-		testkit.Eventually(t, nodes[i].cfg.Addr+" to count all clients", func() (string, bool) {
+		testkit.Eventually(t, nodes[i].Addr+" to count all clients", func() (string, bool) {
 			stats, err := sub.PresenceStats(ctx)
 			return fmt.Sprintf("%+v, %v", stats, err), err == nil && stats.NumClients == len(nodes) && stats.NumUsers == 1
 		})

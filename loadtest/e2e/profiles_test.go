@@ -25,7 +25,7 @@ func TestCrashDuringProfileSync(t *testing.T) {
 	node.start(ctx)
 	in, secrets := sim.Integration("crm")
 	in.Limits.MaxInFlight = 2
-	if err := node.api.Connect(ctx, in, secrets); err != nil {
+	if err := node.API.Connect(ctx, in, secrets); err != nil {
 		t.Fatal(err)
 	}
 
@@ -47,14 +47,14 @@ func TestCrashDuringProfileSync(t *testing.T) {
 	}
 	send := func(syncID string, profiles []event.Profile) (s event.ProfileSync) {
 		body := map[string]any{"syncId": syncID, "profiles": profiles}
-		if err := node.api.Call(ctx, http.MethodPost, "/api/integrations/crm/client-profiles/sync", body, &s); err != nil {
+		if err := node.API.Call(ctx, http.MethodPost, "/api/integrations/crm/client-profiles/sync", body, &s); err != nil {
 			t.Fatal(err)
 		}
 		return s
 	}
 	awaitSync := func(syncID string) (s event.ProfileSync) {
 		testkit.Eventually(t, "the sync to finish", func() (string, bool) {
-			err := node.api.Call(ctx, http.MethodGet, "/api/integrations/crm/client-profiles/sync/"+syncID, nil, &s)
+			err := node.API.Call(ctx, http.MethodGet, "/api/integrations/crm/client-profiles/sync/"+syncID, nil, &s)
 			return fmt.Sprintf("%+v, %v", s, err), err == nil && s.Pending == 0
 		})
 		return s
@@ -73,7 +73,7 @@ func TestCrashDuringProfileSync(t *testing.T) {
 		if err := sim.Wait(ctx, len(before)+taken); err != nil {
 			t.Fatal(err)
 		}
-		node.proc.Kill()
+		node.Kill()
 		node.start(ctx)
 		if s := send("night", night); s.Total != len(night) {
 			t.Errorf("sent again: %+v", s)

@@ -20,7 +20,7 @@ func TestLongRepeatsAreASuffix(t *testing.T) {
 	log, crm := newExternalLog(t), newSink(t, "crm")
 	node := log.newNode()
 	node.start(ctx)
-	connect(ctx, t, node.api, crm)
+	connect(ctx, t, node.API, crm)
 	for n := 1; n <= unrecorded; n++ {
 		node.deliver(ctx, crm, 0, n)
 	}

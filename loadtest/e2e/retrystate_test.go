@@ -23,9 +23,10 @@ func replacements() map[string]replacement {
 			return node
 		},
 		"takeover": func(ctx context.Context, log *externalLog, node *testNode) *testNode {
-			node.proc.Kill()
-			other := log.newNode(node.cfg.Flags...)
-			other.addFlags("--name", "other", "--set", "secrets.masterKeyFile="+filepath.Join(node.cfg.Dir, "master.key"))
+			node.Kill()
+			other := log.newNode()
+			other.Name, other.Flags = "other", node.Flags
+			other.AddFlags("--set", "secrets.masterKeyFile="+filepath.Join(node.Dir, "master.key"))
 			other.start(ctx)
 			return other
 		},
@@ -52,7 +53,7 @@ func TestCrashKeepsRetryAfter(t *testing.T) {
 				repair := crm.Faults().Add(vendors.Fault{Status: status, RetryAfter: event.Duration(time.Hour), Contains: eventID(0, 1)})
 				node := log.newNode()
 				node.start(ctx)
-				connect(ctx, t, node.api, crm)
+				connect(ctx, t, node.API, crm)
 				node.publishNumber(ctx, 0, 1)
 				node.awaitDelivery(ctx, crm, 0, 1, deliveryStatus.postponed)
 				queueBehind(ctx, log, node)
@@ -92,7 +93,7 @@ func TestCrashKeepsSpentAttempts(t *testing.T) {
 				})
 			}
 			node.start(ctx)
-			connect(ctx, t, node.api, crm)
+			connect(ctx, t, node.API, crm)
 			node.publishNumber(ctx, 0, 1)
 			node.awaitDelivery(ctx, crm, 0, 1, deliveryStatus.postponed)
 			if got := retry(); !got.postponed() {

@@ -16,7 +16,7 @@ import (
 func awaitInFlight(ctx context.Context, t *testing.T, node *testNode, s *sink, calls int) {
 	t.Helper()
 	testkit.Eventually(t, fmt.Sprintf("%d calls in flight", calls), func() (string, bool) {
-		h, err := node.api.Health(ctx, s.id)
+		h, err := node.API.Health(ctx, s.id)
 		return fmt.Sprintf("%+v, %v", h, err), err == nil && h.InFlight >= calls
 	})
 }
@@ -31,20 +31,22 @@ func TestLongShutdownUnderLoad(t *testing.T) {
 	steady, slow := newSink(t, "steady"), newSink(t, "slow")
 	slow.Faults().Add(vendors.Fault{Latency: event.Duration(200 * time.Millisecond), Jitter: event.Duration(200 * time.Millisecond)})
 	node.start(ctx)
-	connect(ctx, t, node.api, steady, slow)
+	connect(ctx, t, node.API, steady, slow)
 	const lanes = 16
 	stops := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGTERM}
-	w := watch(ctx, t, node.proc.WebSocketURL(), "watcher", lanes)
-	l := newLoad(t, node.api, lanes)
-	l.beforePublish = func(ctx context.Context, channel, n int) { slow.awaitCount(ctx, l.stop, channel, n-laneAhead) }
-	l.begin(ctx, 0, 30*time.Millisecond)
+	w := watch(ctx, t, node.WebSocketURL(), "watcher", lanes)
+	l := newLoad(t, lanes, node)
+	l.awaited = slow
+	l.begin(ctx, 30*time.Millisecond)
 	defer l.end()
 	for _, signal := range stops {
 		if err := l.awaitTotal(ctx, l.total()+50); err != nil {
 			t.Fatal(err)
 		}
 		awaitInFlight(ctx, t, node, slow, 4)
-		node.stopBy(ctx, signal)
+		if err := node.Process.StopBy(within(t, testkit.Timeout), signal); err != nil {
+			t.Fatalf("%v: the node exited with %v, want exit code 0", signal, err)
+		}
 		node.start(ctx)
 	}
 	l.end()
@@ -63,7 +65,7 @@ func TestLongShutdownUnderLoad(t *testing.T) {
 	w.verify(t, accepted)
 	checkNoDeadLetters(ctx, t, node)
 	node.stop(ctx)
-	t.Logf("%d stops, %d events, %d retried requests", len(stops), total, l.retries.Load())
+	t.Logf("%d stops, %d events", len(stops), total)
 }
 
 // TestShutdownWithHangingVendor shuts down a node whose calls hang. The node must abandon them at its shutdown
@@ -76,10 +78,9 @@ func TestShutdownWithHangingVendor(t *testing.T) {
 	hanging, steady := newSink(t, "hanging"), newSink(t, "steady")
 	hanging.Faults().Add(vendors.Fault{Hang: true})
 	node.start(ctx)
-	connect(ctx, t, node.api, hanging, steady)
-	l := newLoad(t, node.api, 8)
-	l.begin(ctx, 5, 0)
-	l.wait()
+	connect(ctx, t, node.API, hanging, steady)
+	l := newLoad(t, 8, node)
+	l.publish(ctx, 5)
 	awaitInFlight(ctx, t, node, hanging, 8)
 	for channel, last := range l.byChannel() { // the short timeout must not interrupt the other vendor's calls
 		node.awaitDelivery(ctx, steady, channel, last, deliveryStatus.finished)

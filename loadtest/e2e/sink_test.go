@@ -4,96 +4,42 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// sink is a simulated vendor behind one integration. It records the events that it accepts on each channel.
+// sink is a simulated vendor behind one integration, and the calls that it has accepted.
 type sink struct {
 	*vendors.StudioCloud
-	id string // integration ID
-
-	mu       sync.Mutex
-	arrived  map[int][]int  // event numbers by channel, in order of first arrival
-	calls    map[int][]call // accepted calls by channel, including repeats
-	repeats  int
-	problems []string      // unexpected deliveries
-	changed  chan struct{} // closed and replaced whenever a new event arrives
-}
-
-// call is a request that a sink accepted.
-type call struct {
-	number int
-	at     time.Time
+	id     string // integration ID
+	ledger rig.Ledger
 }
 
 // newSink starts a vendor for the integration with the given ID.
 func newSink(t *testing.T, id string) *sink {
 	t.Helper()
-	s := &sink{id: id, arrived: map[int][]int{}, calls: map[int][]call{}, changed: make(chan struct{})}
-	v, err := vendors.StartStudioCloud(t.Context(), vendors.Config{Keep: 1, Notify: s.record})
+	s := &sink{id: id}
+	channelOf := func(id string) string {
+		channel, _, _ := parseEventID(id) // verify reports other IDs
+		return channelName(channel)
+	}
+	var err error
+	s.StudioCloud, err = vendors.StartStudioCloud(t.Context(), vendors.Config{Keep: 1, Notify: s.ledger.Receipts(id, channelOf)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.StudioCloud = v
 	t.Cleanup(func() {
-		if err := v.Close(); err != nil {
+		if err := s.Close(); err != nil {
 			t.Error(err)
 		}
 	})
 	return s
-}
-
-// record is called by the simulator for each request.
-func (s *sink) record(r vendors.Receipt) {
-	if !r.Taken {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	channel, number, ok := parseEventID(r.EventID)
-	want := event.DeliveryID(channelName(channel), r.EventID, s.id)
-	if ok {
-		s.calls[channel] = append(s.calls[channel], call{number, r.At})
-	}
-	switch {
-	case !ok:
-		s.problems = append(s.problems, fmt.Sprintf("event %q was never published", r.EventID))
-	case r.ID != want:
-		s.problems = append(s.problems, fmt.Sprintf("event %s came as delivery %s, want %s", r.EventID, r.ID, want))
-	case r.Repeat > 0:
-		s.repeats++
-	default:
-		s.arrived[channel] = append(s.arrived[channel], number)
-		close(s.changed)
-		s.changed = make(chan struct{})
-	}
-}
-
-// awaitCount waits until the sink has accepted count events on a channel, stop is closed, or ctx is done.
-func (s *sink) awaitCount(ctx context.Context, stop <-chan struct{}, channel, count int) {
-	for {
-		s.mu.Lock()
-		got, changed := len(s.arrived[channel]), s.changed
-		s.mu.Unlock()
-		if got >= count {
-			return
-		}
-		select {
-		case <-changed:
-		case <-stop:
-			return
-		case <-ctx.Done():
-			return
-		}
-	}
 }
 
 // connect creates an integration for each sink and routes the test channels to all of them.
@@ -113,13 +59,14 @@ func connect(ctx context.Context, t *testing.T, api *nodeproc.Client, sinks ...*
 }
 
 // lane returns the numbers of all events that the sink accepted on a channel, including repeats, in order of arrival.
-func (s *sink) lane(channel int) []uint64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	slices.SortStableFunc(s.calls[channel], func(a, b call) int { return a.at.Compare(b.at) })
-	var numbers []uint64
-	for _, c := range s.calls[channel] {
-		numbers = append(numbers, uint64(c.number)) // #nosec G115 -- event numbers are positive
+func (s *sink) lane(channel int) (numbers []uint64) {
+	name := channelName(channel)
+	calls := slices.DeleteFunc(slices.Clone(s.ledger.History().Receipts), func(r checker.Receipt) bool { return r.Channel != name })
+	slices.SortStableFunc(calls, func(a, b checker.Receipt) int { return a.At.Compare(b.At) })
+	for _, r := range calls {
+		if _, number, ok := parseEventID(r.EventID); ok {
+			numbers = append(numbers, uint64(number))
+		}
 	}
 	return numbers
 }
@@ -145,17 +92,28 @@ func (s *sink) verify(t *testing.T, accepted []int) (repeats int) {
 	for channel := range accepted {
 		s.verifyRepeats(t, channel)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for i, text := range s.problems {
-		if i < 10 {
-			t.Errorf("%s: %s", s.id, text)
+	var problems []string
+	arrived := map[int][]int{} // event numbers by channel, in order of first arrival
+	seen := map[string]bool{}
+	for _, r := range s.ledger.History().Receipts {
+		channel, number, ok := parseEventID(r.EventID)
+		switch want := event.DeliveryID(r.Channel, r.EventID, s.id); {
+		case !ok:
+			problems = append(problems, fmt.Sprintf("event %q was never published", r.EventID))
+		case r.DeliveryID != want:
+			problems = append(problems, fmt.Sprintf("event %s came as delivery %s, want %s", r.EventID, r.DeliveryID, want))
+		case seen[r.DeliveryID]:
+			repeats++
+		default:
+			seen[r.DeliveryID] = true
+			arrived[channel] = append(arrived[channel], number)
 		}
 	}
+	reportSome(t, s.id, problems)
 	for channel, want := range accepted {
-		checkSequence(t, fmt.Sprintf("%s, %s", s.id, channelName(channel)), s.arrived[channel], want)
+		checkSequence(t, fmt.Sprintf("%s, %s", s.id, channelName(channel)), arrived[channel], want)
 	}
-	return s.repeats
+	return repeats
 }
 
 // checkSequence checks that got is 1, 2, ..., last, and reports lost, reordered and extra numbers.

@@ -86,7 +86,7 @@ func TestStoreRefused(t *testing.T) {
 		ctx := within(t, 2*time.Minute)
 		node := newTestNode(t, "--clickhouse", "off")
 		node.start(ctx)
-		refused(t, serve(ctx, t, node.cfg.Dir), logerr.ErrLocked.Error(), "pid "+strconv.Itoa(node.proc.PID()), filepath.Join(node.cfg.Dir, "log"))
+		refused(t, serve(ctx, t, node.Dir), logerr.ErrLocked.Error(), "pid "+strconv.Itoa(node.PID()), filepath.Join(node.Dir, "log"))
 		if _, err := node.readiness(ctx); err != nil {
 			t.Errorf("the node that owns the directory: %v", err)
 		}
@@ -129,8 +129,8 @@ func TestStoreRefused(t *testing.T) {
 		node := newTestNode(t, "--clickhouse", "off")
 		node.start(ctx)
 		node.stop(ctx)
-		want := &logerr.ShardCountError{Path: filepath.Join(node.cfg.Dir, "log"), Stored: 8, Wanted: 4}
-		refused(t, serve(ctx, t, node.cfg.Dir, "--set", "log.shards=4"), want.Error())
+		want := &logerr.ShardCountError{Path: filepath.Join(node.Dir, "log"), Stored: 8, Wanted: 4}
+		refused(t, serve(ctx, t, node.Dir, "--set", "log.shards=4"), want.Error())
 	})
 	t.Run("not writable", func(t *testing.T) {
 		t.Parallel()

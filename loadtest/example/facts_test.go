@@ -13,6 +13,7 @@ import (
 
 func TestFactsComeBackWithoutAnEcho(t *testing.T) {
 	t.Parallel()
+	testkit.WholeNode(t)
 	ctx := t.Context()
 	play(t, func(s *stack) {
 		value := func(sql string) string { return strings.Join(s.query(ctx, sql), "; ") }

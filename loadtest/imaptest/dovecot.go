@@ -51,7 +51,7 @@ type Server struct {
 const config = `
 base_dir = %[1]s/run
 state_dir = %[1]s/state
-import_environment = LD_LIBRARY_PATH
+import_environment = LD_LIBRARY_PATH LD_PRELOAD CLOCK_SHIFT
 log_path = %[1]s/dovecot.log
 protocols = imap
 listen = 127.0.0.1

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Capacity is the result of a search for the highest steady rate at which the objectives are met.
@@ -45,7 +45,7 @@ func (p *Profile) Steady() (*Profile, error) {
 	steady.Curve = nil
 	steady.Storms = nil
 	steady.Edges = nil
-	steady.Thresholds = Thresholds{Success: analytics.SuccessObjective, InTime: analytics.LatencyObjective}
+	steady.Thresholds = Thresholds{Success: model.SuccessObjective, InTime: model.LatencyObjective}
 	steady.Vendors = map[string]Vendor{}
 	for name, v := range p.Vendors {
 		v.Faults = nil

@@ -11,7 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Tally is the number of times that something happened.
@@ -94,7 +94,7 @@ const rateLimit = "rate limit"
 // meetsFault reports whether the delivery's vendor had a fault while the delivery could still arrive in time.
 func (w wait) meetsFault(faults []Span) bool {
 	return slices.ContainsFunc(faults, func(f Span) bool {
-		return strings.HasPrefix(f.What, w.vendor+" ") && f.To >= w.from.Seconds() && f.From <= min(w.to, w.from+analytics.LatencyLimit).Seconds()
+		return strings.HasPrefix(f.What, w.vendor+" ") && f.To >= w.from.Seconds() && f.From <= min(w.to, w.from+model.LatencyLimit).Seconds()
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
@@ -79,9 +80,14 @@ func (r *run) report(ctx context.Context) *Report {
 	return rep
 }
 
-// readLogs reads the complete history of every channel in the plan, and the weddings' updates.
-func (r *run) readLogs(ctx context.Context) error {
+// readLogs reads the complete history of every channel that is in the plan or follows a wedding, and the weddings' updates.
+func (r *run) readLogs(ctx context.Context) (map[string][]checker.Entry, error) {
 	names := map[string]bool{}
+	for _, channels := range r.plan.followers() {
+		for _, channel := range channels {
+			names[channel] = true
+		}
+	}
 	for _, a := range r.plan.arrivals {
 		if a.edit == nil {
 			names[a.channel] = true
@@ -90,17 +96,17 @@ func (r *run) readLogs(ctx context.Context) error {
 	channels := slices.Sorted(maps.Keys(names))
 	found := make([][]checker.Entry, len(channels))
 	err := forEach(ctx, len(channels), func(ctx context.Context, i int) (err error) {
-		found[i], err = history.Log(ctx, r.nodes[i%len(r.nodes)].api, channels[i], idIn)
+		found[i], err = history.Log(ctx, r.nodes[i%len(r.nodes)].api, channels[i], r.ledger.noteLogged)
 		return err
 	})
-	r.logs = map[string][]checker.Entry{}
+	logs := map[string][]checker.Entry{}
 	for i, channel := range channels {
-		r.logs[channel] = found[i]
+		logs[channel] = found[i]
 	}
 	if err != nil || r.cfg.Profile.onlyPlanners() || r.cfg.Profile.setup.routes() {
-		return err
+		return logs, err
 	}
-	return r.readUpdates(ctx)
+	return logs, r.readUpdates(ctx)
 }
 
 // compareClickHouse waits until ClickHouse has all finished deliveries, and compares its counts with the
@@ -129,10 +135,10 @@ func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (c *Compared
 		for _, row := range ofChannel {
 			// A delivery that never arrived has no outcome row, and is already reported as pending or lost.
 			ours := r.ledger.byDelivery[row.DeliveryID]
-			if ours == nil {
+			if _, passedOn := r.ledger.passedOnTo[row.DeliveryID]; ours == nil && !passedOn {
 				continue
 			}
-			if row.Deliveries > 0 || ours.finished() && !ours.combined {
+			if row.Deliveries > 0 || ours != nil && ours.finished() && !ours.combined {
 				rows = append(rows, row)
 			}
 		}
@@ -171,6 +177,11 @@ func (r *run) recorded(ctx context.Context) (c *Compared, complete bool, _ error
 	c.Success = shareOf(c.Delivered, c.Delivered+c.Dead)
 	for id, d := range r.ledger.byDelivery {
 		if d.finished() && !d.combined && !counted[id] {
+			return c, false, nil
+		}
+	}
+	for _, call := range r.ledger.unplanned {
+		if _, passedOn := r.ledger.passedOnTo[call.id]; passedOn && !counted[call.id] {
 			return c, false, nil
 		}
 	}
@@ -225,7 +236,7 @@ func (rep *Report) judge(t Thresholds) {
 	least("deliveries that succeeded", d.Success, t.Success, d.Due)
 	if t.Success == 0 && d.Due > 0 && !rep.Held() {
 		rep.Warnings = append(rep.Warnings, fmt.Sprintf("only %s of the deliveries arrived, but the profile has no threshold for that; set thresholds.success to %g to fail such a run",
-			percent(d.Success), analytics.SuccessObjective))
+			percent(d.Success), model.SuccessObjective))
 	}
 	punctual("delivered within 5 s", d.InTime, d.Due, t.InTime)
 	punctual("delivered within 5 s to healthy vendors", d.HealthyInTime, d.Healthy, t.HealthyInTime)

@@ -140,7 +140,7 @@ func (r *run) killEdge(ctx, story context.Context, e EdgeDeath) error {
 	}
 	if n.edge && err == nil {
 		_ = r.until(story, e.Back) // restart early if the run is interrupted
-		if err = n.proc.Start(); err == nil {
+		if err = n.proc.Launch(); err == nil {
 			err = n.await(ctx)
 		}
 	}

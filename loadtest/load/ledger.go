@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -21,6 +21,7 @@ type ledger struct {
 
 	byEvent    map[string]*publish  // by channel and event ID
 	byDelivery map[string]*delivery // by the delivery's ID
+	owned      map[string][]int     // see population.owned
 
 	mu         sync.Mutex
 	sims       *vendors.Set // nil until the simulators have started
@@ -29,8 +30,11 @@ type ledger struct {
 	ops        []checker.Op // in order of completion
 	calls      []call
 	unplanned  []unplannedCall
-	receipts   []call                    // with the mappings of a Setup; each delivery has only its ID
-	updates    map[string]checker.Update // by the ID of the event and of the delivery; they have no time
+	receipts   []call                      // with the mappings of a Setup; each delivery has only its ID
+	updates    map[string]checker.Update   // by the ID of the event and of the delivery; they have no time
+	passedOn   map[string]checker.PassedOn // by channel and event ID
+	passedOnTo map[string]checker.Receipt  // their possible deliveries, by ID; they have no time
+	otherDead  map[string]bool             // the IDs of the dead letters that are not in the plan
 	values     []checker.Value
 	sightings  []checker.Sighting
 	strange    []string
@@ -110,7 +114,8 @@ type change struct {
 func newLedger(pl *plan) *ledger {
 	t := &ledger{
 		plan: pl, publishes: make([]publish, len(pl.arrivals)), byEvent: map[string]*publish{}, byDelivery: map[string]*delivery{}, errors: map[string]int{},
-		updates: map[string]checker.Update{},
+		owned: pl.people.owned(), updates: map[string]checker.Update{},
+		passedOn: map[string]checker.PassedOn{}, passedOnTo: map[string]checker.Receipt{}, otherDead: map[string]bool{},
 	}
 	vendorOf := map[string]string{}
 	for _, in := range pl.people.integrations {
@@ -142,7 +147,7 @@ func (t *ledger) since(p *publish, at time.Time) time.Duration { return at.Sub(t
 
 // inTime reports whether a delivery arrived within the limit of the latency objective.
 func (t *ledger) inTime(d *delivery) bool {
-	return d.delivered() && t.since(d.of, d.arrived) <= analytics.LatencyLimit
+	return d.delivered() && t.since(d.of, d.arrived) <= model.LatencyLimit
 }
 
 // published records a publish's outcome.
@@ -213,11 +218,14 @@ func (t *ledger) saw(client, channel, id string, seq uint64) {
 	})
 }
 
-// died records a dead letter, if its delivery belongs to the run.
+// died records a dead letter.
 func (t *ledger) died(letter *event.DeadLetter) {
 	t.record(func() {
 		t.noteDeadMessage(letter)
-		if d := t.byDelivery[letter.Delivery.ID]; d != nil && !d.dead() {
+		switch d := t.byDelivery[letter.Delivery.ID]; {
+		case d == nil:
+			t.otherDead[letter.Delivery.ID] = true
+		case !d.dead():
 			t.finish(d)
 			d.died, d.why = letter.DiedAt, letter.Reason
 			t.progress.dead++
@@ -248,6 +256,8 @@ func (t *ledger) history(logs map[string][]checker.Entry) (h *checker.History, s
 	h = &checker.History{Ops: t.ops, Values: slices.Clone(t.values), Sightings: t.sightings, Faults: t.windows, Logs: logs, Watchers: t.plan.people.watchers}
 	if t.plan.profile.setup.routes() {
 		t.dropForwarded(h)
+	} else {
+		t.addPassedOn(h)
 	}
 	h.People = map[string]bool{}
 	for _, in := range t.plan.people.integrations {
@@ -285,7 +295,7 @@ func (t *ledger) classify(h *checker.History) {
 // combine notes that another message has included a delivery.
 func (t *ledger) combine(d *delivery, at time.Time) {
 	d.combined = true
-	d.skipped = t.since(d.of, at) <= analytics.LatencyLimit // as in the SLO, so that an outage does not look shorter
+	d.skipped = t.since(d.of, at) <= model.LatencyLimit // as in the SLO, so that an outage does not look shorter
 	if !d.skipped {
 		d.arrived = at
 	}

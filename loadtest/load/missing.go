@@ -57,7 +57,7 @@ func (r *run) unrouted(ctx context.Context) (n int) {
 	return n
 }
 
-// unfinished returns the integrations that have not received all of their planned deliveries.
+// unfinished returns the integrations that have not received all of their planned deliveries, or may lack a passed-on event.
 func (t *ledger) unfinished() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -65,6 +65,11 @@ func (t *ledger) unfinished() []string {
 	for _, d := range t.deliveries {
 		if !d.finished() {
 			ids[d.integration] = true
+		}
+	}
+	for _, p := range t.passedOn {
+		for _, id := range p.To {
+			ids[id] = true
 		}
 	}
 	return slices.Collect(maps.Keys(ids))

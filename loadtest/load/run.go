@@ -232,7 +232,19 @@ func (r *run) play(playing context.Context) error {
 	}
 	stop()
 	r.ledger.record(func() { r.ledger.over, r.ledger.ended = true, time.Now() })
-	return err
+	if err != nil {
+		return err
+	}
+	return r.readLateEvents(context.WithoutCancel(playing))
+}
+
+// readLateEvents lets the ledger recognize what the weddings have published since the final state was read. These events may have
+// arrived before the run ended, but need not have.
+func (r *run) readLateEvents(ctx context.Context) error {
+	return must.Poll(ctx, patience, time.Second, func(context.Context) (bool, error) { // an attempt may outlast patience
+		_, err := r.readLogs(ctx)
+		return err == nil, err
+	})
 }
 
 const (
@@ -268,7 +280,8 @@ func (r *run) complete(ctx context.Context) bool {
 		return false
 	}
 	// An unanswered publish may have been stored, and a superseded delivery never arrives, so ask the checker.
-	if r.readLogs(ctx) != nil {
+	var err error
+	if r.logs, err = r.readLogs(ctx); err != nil {
 		return false
 	}
 	h, _ := r.ledger.history(r.logs)
@@ -278,8 +291,8 @@ func (r *run) complete(ctx context.Context) bool {
 // readFinalState reads the log, the backlog and the dead letters. That is the order in which a delivery passes through
 // them, so none is overlooked. It retries, so that a leader election does not waste the run.
 func (r *run) readFinalState(ctx context.Context) error {
-	return must.Poll(ctx, patience, time.Second, func(context.Context) (bool, error) { // an attempt may outlast patience
-		if err := r.readLogs(ctx); err != nil {
+	return must.Poll(ctx, patience, time.Second, func(context.Context) (_ bool, err error) { // an attempt may outlast patience
+		if r.logs, err = r.readLogs(ctx); err != nil {
 			return false, err
 		}
 		r.backlog = r.readBacklog(ctx)

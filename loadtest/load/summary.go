@@ -6,12 +6,12 @@ import (
 	"math"
 	"strings"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
 // Held reports whether the success objective was met.
-func (rep *Report) Held() bool { return rep.Deliveries.Success >= analytics.SuccessObjective }
+func (rep *Report) Held() bool { return rep.Deliveries.Success >= model.SuccessObjective }
 
 // percent formats a fraction, rounding down so that only a perfect result shows as 100 %.
 func percent(share float64) string {
@@ -19,7 +19,7 @@ func percent(share float64) string {
 }
 
 // Punctual reports whether the latency objective was met.
-func (rep *Report) Punctual() bool { return rep.Deliveries.inTime() >= analytics.LatencyObjective }
+func (rep *Report) Punctual() bool { return rep.Deliveries.inTime() >= model.LatencyObjective }
 
 // inTime returns the share of the deliveries that arrived within the latency objective's limit.
 func (d Deliveries) inTime() float64 { return shareOf(d.InTime, d.Due) }
@@ -42,15 +42,15 @@ func (rep *Report) Summary() string {
 	switch {
 	case rep.Held():
 		success = "was met"
-	case p.Pending > 0 && float64(d.Delivered+p.Pending) >= analytics.SuccessObjective*float64(d.Due):
+	case p.Pending > 0 && float64(d.Delivered+p.Pending) >= model.SuccessObjective*float64(d.Due):
 		success = "is undecided"
 	}
 	if rep.Punctual() {
 		latency = "was met"
 	}
 	text := fmt.Sprintf("The %g %% objective %s: %s of %d deliveries arrived. The objective of %g %% within %.0f s %s: %s arrived in time.",
-		100*analytics.SuccessObjective, success, percent(d.Success), d.Due,
-		100*analytics.LatencyObjective, analytics.LatencyLimit.Seconds(), latency, percent(d.inTime()))
+		100*model.SuccessObjective, success, percent(d.Success), d.Due,
+		100*model.LatencyObjective, model.LatencyLimit.Seconds(), latency, percent(d.inTime()))
 	if d.Due == 0 {
 		text = "The objectives were not tested, because no delivery was due."
 	}

@@ -21,7 +21,7 @@ func (r *run) playSurge(ctx context.Context) *Report {
 		cfg.Nodes = append(cfg.Nodes, n.api)
 		rep.Nodes = append(rep.Nodes, n.name)
 	}
-	g := surge.Start(ctx, cfg)
+	g := surge.Start(cfg)
 	defer g.Close()
 	r.say("creating %d weddings and their suppliers", cfg.Weddings)
 	g.Populate(ctx)

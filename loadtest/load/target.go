@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/loadtest/internal/localcluster"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // Target is the cluster under test.
@@ -19,7 +19,7 @@ type Target struct {
 	// clickhouse is the DSN of the cluster's ClickHouse. If it is empty, only the API is queried.
 	clickhouse string
 	token      func(context.Context) (string, error)  // returns a client token; nil if none is needed
-	local      *localcluster.Cluster                  // nil for an external cluster
+	local      *rig.Installation                      // nil for an external cluster
 	another    func(context.Context) (*Target, error) // starts a new local cluster like this one
 }
 
@@ -28,8 +28,8 @@ type node struct {
 	name, url, host string
 	socket          string // the URL for WebSocket clients
 	api             *nodeproc.Client
-	proc            *localcluster.Node // nil for an external node
-	edge            bool               // the node only serves clients
+	proc            *rig.Node // nil for an external node
+	edge            bool      // the node only serves clients
 }
 
 // External describes a cluster that is already running.
@@ -71,7 +71,11 @@ func LocalNodes() []int { return []int{1, 3, 5} }
 
 // Start starts a ClickHouse server and nodes with the given settings. Call Close to stop them.
 func Start(ctx context.Context, l Local, settings map[string]string) (*Target, error) {
-	local, err := localcluster.Start(ctx, localcluster.Config{Name: "wedsync-load", Cores: l.Nodes, Binary: l.Binary, Env: l.Env, Settings: settings})
+	cfg := rig.Config{Binary: l.Binary, Cores: l.Nodes, Env: l.Env}
+	for key, value := range settings {
+		cfg.Flags = append(cfg.Flags, "--set", key+"="+value)
+	}
+	local, err := rig.Install(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -79,9 +83,9 @@ func Start(ctx context.Context, l Local, settings map[string]string) (*Target, e
 	t.another = func(ctx context.Context) (*Target, error) { return Start(ctx, l, settings) }
 	err = must.Catch(func() {
 		for _, proc := range local.Nodes {
-			n := &node{name: proc.Name, url: proc.URL(), host: proc.Addr(), socket: proc.WebSocketURL(), proc: proc, edge: proc.Edge}
+			n := &node{name: proc.Name, url: proc.URL(), host: proc.Addr, socket: proc.WebSocketURL(), proc: proc, edge: proc == local.Edge}
 			must.Do(n.await(ctx))
-			n.api = must.Get(proc.Client())
+			n.api = proc.API
 			t.nodes = append(t.nodes, n)
 		}
 	})

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
-// The nodes send each supplier and couple the changes that were published on the others' channels. The plan cannot list these
-// updates, because their number depends on timing. The ledger recognizes them by their events in the log.
+// The nodes send a person or a record an update if no routed event has brought it a change. The plan cannot list these updates,
+// because their number depends on timing. The ledger recognizes them by their events in the log.
 
 // unplannedCall is an accepted call that is not in the plan.
 type unplannedCall struct {
@@ -51,9 +51,12 @@ func (t *ledger) noteUpdate(wedding string, ev *event.Event) {
 	t.updates[ev.ID], t.updates[ev.Intent.Relay.Delivery] = u, u
 }
 
-// addUnplanned adds the updates and the corrections to a history, and describes any other calls. The caller must hold t.mu.
+// addUnplanned adds the calls for passed-on events, updates and corrections to a history, and describes any others. The caller must hold t.mu.
 func (t *ledger) addUnplanned(h *checker.History) (strange []string) {
 	for _, c := range t.unplanned {
+		if t.addPassedOnCall(h, &c) {
+			continue
+		}
 		if u := cmp.Or(t.updates[c.id], t.updates[c.eventID]); u.Integration != "" {
 			u.At = c.at
 			h.Updates = append(h.Updates, u)
@@ -71,7 +74,7 @@ func (t *ledger) addUnplanned(h *checker.History) (strange []string) {
 // isCorrection reports whether a call can be a correction. Any recipient can need one, because it gets a fact both in events and in
 // updates. The node derives a correction's event ID from its delivery ID.
 func (c *unplannedCall) isCorrection() bool {
-	return len(c.facts) > 0 || c.eventID == "evt_"+strings.TrimPrefix(c.id, "dlv_")
+	return len(c.facts) > 0 && !strings.HasPrefix(c.eventID, passedOnPrefix) || c.eventID == "evt_"+strings.TrimPrefix(c.id, "dlv_")
 }
 
 // labelURL adds an integration's ID to its URL, if it has one, because nothing else in a correction names its recipient.

@@ -22,6 +22,6 @@ count_packages() {
 echo "building $file"
 total=$(go list -e -deps -f '{{if .Stale}}{{.ImportPath}}{{end}}' "$program" | awk 'END { print NR }')
 if [ "$total" -gt 100 ]; then
-	echo "  $total packages to compile; a first build takes 4 to 6 minutes on two cores"
+	echo "  $total packages to compile; a first build takes about 4 minutes on two cores"
 fi
 go build -v -o "$file" "$program" 2>&1 | count_packages "$total"

@@ -22,8 +22,10 @@ apt_install() {
 
 go_modules() {
 	has go || fail 'the go command is missing; install Go (go.mod says which version)'
+	go build net/http encoding/json/v2 html/template & # most of the standard library, which needs no module
 	with_progress 'downloading the Go modules' go mod download ||
 		fail 'could not download the Go modules; is the module proxy reachable (go env GOPROXY)?'
+	wait
 }
 
 # npm_modules FOLDER installs the packages in the folder's lock file.
@@ -62,20 +64,38 @@ unpacked() {
 	done
 }
 
+# stage PATH creates the folder $staging beside a kept program. The program is moved from there once it is complete, because other
+# clones may be looking for it.
+stage() {
+	mkdir -p "$(dirname "$1")"
+	staging=$(mktemp -d "$1.XXXXXX")
+	trap 'rm -rf "$staging"' EXIT
+}
+
 # go_tool FILE PACKAGE@VERSION builds a program outside go.mod.
 go_tool() {
 	echo "installing $2"
-	GOBIN=$1.new go install "$2" || fail "$2 could not be installed; is the module proxy reachable?"
-	mv "$1".new/* "$1"
-	rmdir "$1.new"
+	stage "$1"
+	GOBIN=$staging go install "$2" || fail "$2 could not be installed; is the module proxy reachable?"
+	mv "$staging"/* "$1"
 }
 
 # npm_tool FOLDER PACKAGE@VERSION...
 npm_tool() {
 	local folder=$1
 	shift
-	npm install --prefix "$folder.new" --no-audit --no-fund --loglevel=error "$@"
-	mv "$folder.new" "$folder"
+	stage "$folder"
+	npm install --prefix "$staging" --no-audit --no-fund --loglevel=error "$@"
+	[ -d "$folder" ] || mv "$staging" "$folder"
+}
+
+# release FILE COMMIT builds wedsync as it was at the commit.
+release() {
+	echo "building wedsync at $2"
+	stage "$1"
+	git archive "$2" | tar -x -C "$staging"
+	CGO_ENABLED=0 go build -C "$staging" -buildvcs=false -o wedsync ./cmd/wedsync
+	mv "$staging/wedsync" "$1"
 }
 
 # kubernetes FOLDER installs the API server and its clients with micromamba. Without micromamba, they must be on the PATH.

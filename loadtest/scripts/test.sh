@@ -16,26 +16,29 @@ if [ "$target" = check ] || [ "$target" = package-test ] || [ "$target" = node-t
 fi
 
 slow='^Test(Cluster|Crash|Long)'
-scenes='^TestScene'
 mutants='FindsMutations$'
-
-# These packages have tests that call testkit.WholeNode. The longest comes first.
-whole_node_packages='./cmd/wedsync ./cmd/wedsync/node ./analytics ./loadtest/season ./loadtest/e2e ./cmd/wedsync/internal/planning'
 
 # Shuffling disables Go's test cache.
 shuffle=${CI:+-shuffle=on}
 
+# Four programs run at a time, and each gets its share of the cores. With more, its threads would keep waking each other. The steps of
+# "make verify" use all cores, so that their goroutines really run in parallel.
+shared="-p 4 -cpu $((($(getconf _NPROCESSORS_ONLN) + 3) / 4))"
+
 # The race detector runs on these packages' short tests,
 concurrent=(
 	./actors ./actors/delivery ./actors/{pipeline/exchange,metrics/observer} ./actors/tree{,/host,/shard,/channel,/wedding,/integration} ./actors/registry
-	./analytics/{alerts,live,recording} ./cluster/... ./edge ./edge/{access,access/audit,ingest,webhook,ws}
+	./analytics/{alerts,live,recording} ./cluster/... ./edge ./edge/{access,access/audit,ingest,webhook,ws} ./loadtest/rig
 )
 # and on these tests in cmd/wedsync: a whole node with its outbox reader, and a cluster.
 race_scenes='^TestScene(OutboxAsDocumented|ThreeNodesCountUpdatesEverywhere)$'
 
-# all_packages lists every package except the upgrade tests. The longest start first, so that they do not finish alone.
+# These packages start first, so that they do not finish alone.
+longest='./cmd/wedsync ./cluster/journal ./actors ./analytics ./cmd/wedsync/node ./loadtest/season ./loadtest/e2e ./edge/ws'
+
+# all_packages lists every package except the upgrade tests.
 all_packages() {
-	echo ./cmd/wedsync ./cluster/journal ./actors ./analytics ./cmd/wedsync/node ./loadtest/e2e ./edge/ws
+	echo $longest
 	go list ./... | grep -v '/loadtest/upgrade$'
 }
 
@@ -43,8 +46,8 @@ slow_packages() {
 	git grep --untracked -lE "^func ${slow#^}" -- '*_test.go' | sed 's,^,./,; s,/[^/]*$,,' | sort -u
 }
 
-# use_memory puts temporary files in memory if there is room, which makes syncs cheap. The path is fixed because it is
-# part of the key of Go's test cache.
+# use_memory puts temporary files in memory if there is room, which makes syncs cheap. The chaos test has real disks.
+# The path is fixed because it is part of the key of Go's test cache.
 use_memory() {
 	local folder=/dev/shm/wedsync-test-$UID free_kb
 	free_kb=$(df -Pk /dev/shm 2>/dev/null | awk 'END { print $4 + 0 }') || return 0
@@ -79,28 +82,27 @@ go_test() {
 run_target() {
 	case $target in
 	check)
-		use_memory
 		edited=$(loadtest/scripts/edited-packages.sh)
-		go_test "${edited:-$(all_packages)}" . "$slow" -short -p 4 -timeout=10m
+		go_test "${edited:-$(all_packages)}" . "$slow" -short $shared -timeout=10m
 		;;
 	package-test)
-		use_memory
 		[ -n "${RUN:-}" ] || export WEDSYNC_TEST_SCENES_ONLY=yes
-		go_test "$(all_packages)" . "$slow" $shuffle -p 4 -timeout=25m
+		go_test "$(all_packages)" . "$slow" $shuffle $shared -timeout=25m
 		;;
 	node-test)
-		use_memory
-		go_test "$whole_node_packages" . "$slow|$scenes" $shuffle -p 3 -timeout=25m
+		if [ -n "${PKG:-}${RUN:-}" ]; then
+			go_test "$(all_packages)" . "$slow" $shuffle -p 3 -timeout=25m
+		else
+			go_test "$longest $(cut -d ' ' -f 1 "$LEFT" | uniq)" "^($(cut -d ' ' -f 2 "$LEFT" | paste -sd '|' -))\$" '' $shuffle -p 3 -timeout=25m
+		fi
 		;;
 	slow-test)
 		go_test "$(slow_packages)" "$slow" "$mutants" $shuffle -p 2 -timeout=30m
 		;;
 	race)
-		use_memory
 		CGO_ENABLED=1 go_test "${concurrent[*]}" . "$slow" -race -short $shuffle -p 3 -timeout=30m
 		;;
 	race-nodes)
-		use_memory
 		CGO_ENABLED=1 go_test ./cmd/wedsync "$race_scenes" '' -race -count=1 -parallel 1 -timeout=20m
 		;;
 	race-all)
@@ -109,6 +111,9 @@ run_target() {
 		;;
 	upgrade)
 		go_test ./loadtest/upgrade . '' -count=1 -timeout=20m
+		;;
+	shifted-clock) # shifted-clock.sh adds the flag that runs each package at every moment
+		go_test "$(all_packages) ./loadtest/upgrade" . "$mutants" -count=1 -p 3 -timeout=3h
 		;;
 	cover)
 		go_test "$(all_packages)" . "$mutants" $shuffle -p 3 -timeout=60m
@@ -120,7 +125,23 @@ run_target() {
 	esac
 }
 
+# "go list -export" compiles the tests without linking them, which Go would not cache.
+case $target in
+compile-tests)
+	echo 'compiling the tests'
+	exec go list -e -export -test ${PKG:-$(all_packages)} >/dev/null
+	;;
+compile-race)
+	CGO_ENABLED=1 exec go list -e -export -test -race "${concurrent[@]}" ./cmd/wedsync >/dev/null
+	;;
+esac
+
+use_memory
 WEDSYNC_TEST_INPUTS=$(inputs)
 export WEDSYNC_TEST_INPUTS
-echo 'compiling and running the tests'
-run_target | go run ./loadtest/internal/testreport -target "$target" -later "$whole_node_packages"
+echo 'running the tests'
+report=(-target "$target")
+if [ "$target" = package-test ] && [ -z "${PKG:-}${RUN:-}${TESTFLAGS:-}" ]; then
+	report+=(-left "$LEFT")
+fi
+run_target | go run ./loadtest/internal/testreport "${report[@]}"

@@ -16,6 +16,12 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
+// A request has the arguments of a call.
+type request struct {
+	line string
+	body any
+}
+
 type response struct {
 	request  string
 	status   int
@@ -79,7 +85,12 @@ func list[T any](s *stage, path string) []T {
 }
 
 // call sends a request, such as "GET /api/weddings", as the admin.
-func (s *stage) call(request string, body any) response { return s.callAs(adminKey, request, body) }
+func (s *stage) call(line string, body any) response {
+	if s.lost != nil && !strings.HasPrefix(line, http.MethodGet) {
+		*s.lost = append(*s.lost, request{line, body})
+	}
+	return s.callAs(adminKey, line, body)
+}
 
 func (s *stage) callAs(key, request string, body any) response {
 	var data []byte

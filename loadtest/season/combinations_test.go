@@ -18,8 +18,13 @@ var combinations = []combination{
 	{"items,ceremony,reviews,answers", 3},
 	{"items,merging,duplicates,replacing,refusals,answers", 2},
 	{"items,rehearsals,ceremony,delays,sms,preferring,minor,answers,replies", 2},
+	{"restores,records,recipes,sms,quiet,items,events,cancelling,replacing", 2}, // every kind of vendor
+	{"restores,several,digests,quiet,sms,answers,reminders,mirroring,items,events,replacing", 2},
 	{"items,events,sms,several,slo", 1},
 }
 
-// onThreeNodes is the combination of TestClusterSeason.
-var onThreeNodes = combination{"all,-slo", 1}
+// onThreeNodes has the combinations of TestClusterSeason.
+var onThreeNodes = []combination{
+	{"all,-slo,-restores", 1},
+	{"restores,records,recipes,sms", 1},
+}

@@ -96,8 +96,21 @@
 //
 // # Restores
 //
-// restore_test.go takes a backup at night, with a removal, a note and changes pending, and restores it after a further change.
-// Nothing old may arrive before the review, and news must. All checks then run. A planned move must need no review.
+// With the feature restores, any step can take a backup. Usually it first stops every vendor, by an outage, a pause or quiet hours,
+// and moves a wedding, so that each address and system has a pending delivery. A newer delivery may have finished since. Otherwise
+// the backup follows a change immediately.
+//
+// The next steps are lost, until one of them or the end of the round restores the backup as the manual says. The vendors then work
+// again, and up to three days pass. The planner repeats the lost requests, and reviews the weddings. These checks run meanwhile:
+//
+//   - pending: The pending list has a delivery for each person and system at the backup, and the same ones after the restore. The
+//     incident counts them. After each rest, the list is empty and the incident is over.
+//   - held: Nothing about a wedding reaches a vendor before the planner acts. Neither a new change nor another wedding's review
+//     releases a delivery of the backup.
+//   - news: A new date or a new supplier does not wait for the review.
+//   - answer: A wedding without pending deliveries keeps its confirmations.
+//
+// A step can also move the nodes, by an offline backup or one with nothing missing. That must need no review.
 //
 // # The table of messages and rules
 //
@@ -127,6 +140,7 @@
 //
 //   - A killed node's embedded log server still closes its files. Chaos tests kill whole processes.
 //   - The times of items come from the API, so the test judges only what follows from them.
-//   - The planner accepts each proposal from a system that keeps a record. A dismissed one would stay in that record.
+//   - The planner accepts each proposal from a venue's booking. She dismisses only those from a bridge.
+//   - A restore loses only the planner's changes, and she enters all of them again. With the feature slo, no backup is taken.
 //   - It leaves out the content of call sheets, WhatsApp, Slack, Google Calendar and languages other than English.
 package season

@@ -55,13 +55,14 @@ const (
 	typos      feature = "typos"     // updates have misspelled fields and types, and mistyped years
 	overreach  feature = "overreach" // suppliers try changes that are not theirs to make
 	resending  feature = "resending" // a CRM loses its data or one event, and is sent it again
+	restores   feature = "restores"  // a backup with pending deliveries is restored, or the nodes move
 )
 
 var allFeatures = featureSet{
 	edits, items, rehearsals, ceremony, roles, drafts, reviews, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
 	merging, duplicates, replacing, addresses, answers, sms, replies, quiet, pacing, digests, reminders, agencies,
 	minor, preferring, several, outages, refusals, restarts, kills, morning, slo, mirroring, records, app, bookings,
-	typos, overreach, resending, recipes,
+	typos, overreach, resending, recipes, restores,
 }
 
 type featureSet []feature

@@ -70,10 +70,11 @@ func TestIndexKeepsNumberedWeddingsApart(t *testing.T) {
 			s.call("POST /api/channels/"+channel+"/publish", object{"type": "timeline.updated", "payload": payload}).ok()
 			s.settle()
 		}
-		s.call("PATCH /api/weddings/70", object{"couple": "Ida & Jo", "start": "2035-05-05T15:00:00Z"}).ok()
+		may, august := opening.AddDate(0, 2, 0), opening.AddDate(0, 5, 0)
+		s.call("PATCH /api/weddings/70", object{"couple": "Ida & Jo", "start": may}).ok()
 		s.settle()
-		publish("couple:updates:70", object{"weddingId": 71, "coupleName": "Max & Noor", "ceremonyTime": "2035-08-04T15:00:00Z"})
-		publish("supplier:dashboard:9", object{"coupleId": 70, "ceremonyTime": "2035-08-04T16:00:00Z"})
+		publish("couple:updates:70", object{"weddingId": 71, "coupleName": "Max & Noor", "ceremonyTime": august})
+		publish("supplier:dashboard:9", object{"coupleId": 70, "ceremonyTime": august.Add(time.Hour)})
 		if problem := s.indexProblem([]string{"wedding:70", "wedding:71"}); problem != "" {
 			t.Error(problem)
 		}

@@ -14,9 +14,11 @@ type mirroredState struct {
 	Sequence                      int64
 }
 
+const productID = "product"
+
 // connectProduct maps the participants' changes to the product. It shares the CRMs' server, and thus their outages.
 func (w *world) connectProduct() {
-	in, secrets := w.crm.Integration("product")
+	in, secrets := w.crm.Integration(productID)
 	in.Everybody = true
 	w.connect(in, secrets)
 	w.call("PUT /api/mappings/product", object{

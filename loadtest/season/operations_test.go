@@ -115,6 +115,8 @@ var operations = []operation{
 	{restarts, 2, nil, (*turn).restart},
 	{kills, 1, (*turn).isOn, (*turn).killAfterChange},
 	{kills, 3, (*turn).isOn, (*turn).killInFlight},
+	{restores, 12, (*turn).mayBackUp, (*turn).backUp},
+	{restores, 3, (*turn).mayBackUp, (*turn).move},
 }
 
 // A turn is one step's view of the world: a wedding, and one of its suppliers.
@@ -129,10 +131,17 @@ func (w *world) newTurn(d dice, wed *wedding) *turn {
 	return &turn{world: w, dice: d, wedding: wed, her: pick(d, wed.team()...)}
 }
 
-// choose draws operations until one is possible. A step thus usually keeps its operation when earlier steps are omitted.
 func (t *turn) choose() operation {
+	if t.saved != nil {
+		return t.chooseAmong(afterBackup)
+	}
+	return t.chooseAmong(operations)
+}
+
+// chooseAmong draws operations until one is possible. A step thus usually keeps its operation when earlier steps are omitted.
+func (t *turn) chooseAmong(table []operation) operation {
 	var lots []operation
-	for _, op := range operations {
+	for _, op := range table {
 		if t.features.has(op.feature) {
 			lots = append(lots, slices.Repeat([]operation{op}, op.weight)...)
 		}

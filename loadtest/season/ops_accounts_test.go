@@ -102,6 +102,11 @@ func (p provider) onlyForStrangers(fault vendors.Fault) vendors.Fault {
 	return fault
 }
 
+// isStranger reports whether an address is one that addStrangers uses.
+func isStranger(address string) bool {
+	return strings.HasPrefix(address, "other5") || strings.HasPrefix(address, "+33639985")
+}
+
 // addStrangers adds some suppliers who have no wedding, and returns a function that sends them an event.
 func (w *world) addStrangers(p provider, count int) (publish func(venue string)) {
 	channel := w.unique("news:")

@@ -1,6 +1,7 @@
 package season_test
 
 import (
+	"cmp"
 	"strconv"
 	"time"
 )
@@ -18,9 +19,41 @@ func (t *turn) publish(channel string, ev object) {
 	t.call("POST /api/channels/"+channel+"/publish", ev).ok()
 }
 
-// someChannel returns the couple's channel or the supplier's. Either way, the others depend on updates.
+// someChannel returns the couple's channel or the supplier's. Either way, the wedding passes the change on to the others.
 func (t *turn) someChannel() string {
 	return pick(t.dice, "couple:updates:"+t.wedding.id, t.her.channel())
+}
+
+// change makes the change of a patch by any way: by the patch itself, or by an event on the couple's channel, a form's or hers.
+func (t *turn) change(patch object) {
+	channel := pick(t.dice, "", "", "couple:updates:"+t.wedding.id, "couple:updates:"+t.wedding.id, "form:details:1", t.her.channel())
+	if channel == "" {
+		t.patch(patch)
+		return
+	}
+	t.tell("that is published on %s", channel)
+	t.publish(channel, eventFor(t.wedding.id, patch))
+}
+
+// eventFor returns the update that does what a patch does.
+func eventFor(coupleID string, patch object) object {
+	fields := map[string]string{"start": "ceremonyTime", "place": "venue", "couple": "coupleName"}
+	eventType, payload := "timeline.updated", object{"coupleId": coupleID}
+	for name, value := range patch {
+		switch field := cmp.Or(fields[name], name); {
+		case value == nil:
+			payload["cleared"] = []string{field}
+		case name != "status":
+			payload[field] = value
+		case value == "cancelled":
+			eventType = "wedding.cancelled"
+		case value == "postponed":
+			eventType, payload["cleared"] = "wedding.date_changed", []string{"ceremonyTime"}
+		default:
+			eventType, payload["status"] = "wedding.date_changed", value
+		}
+	}
+	return object{"type": eventType, "payload": payload}
 }
 
 func (t *turn) timeline(start time.Time, place string) object {

@@ -35,7 +35,11 @@ func (t *turn) expect(values facts) {
 
 // someDate returns a start that is later than the last rest.
 func (t *turn) someDate() time.Time {
-	return at(t.now().AddDate(0, 0, t.between(26, 45)), t.between(13, 16), 0)
+	days := t.between(26, 45)
+	if t.features.has(restores) { // each can take five days
+		days += 5 * roundsPerSeed
+	}
+	return at(t.now().AddDate(0, 0, days), t.between(13, 16), 0)
 }
 
 // someTime returns another start on the wedding day.
@@ -48,7 +52,7 @@ func (t *turn) someSpelling() string { return fmt.Sprintf(pick(t.dice, couples..
 func (t *turn) moveCeremony() {
 	start := t.someTime()
 	t.tell("the ceremony moves to %s", start.Format(timeOfDay))
-	t.patch(object{"start": pick(t.dice, start, start.UTC())})
+	t.change(object{"start": pick(t.dice, start, start.UTC())})
 	t.expect(facts{factStart: instant(start)})
 }
 
@@ -56,46 +60,46 @@ func (t *turn) setDate() { t.moveTo(t.someDate()) }
 
 func (t *turn) moveTo(start time.Time) {
 	t.tell("the new date is %s", start.Format(dateAndTime))
-	t.patch(object{"start": start, "status": "planned"})
+	t.change(object{"start": start, "status": "planned"})
 	t.expect(facts{factStart: instant(start), factStatus: statusOn})
 }
 
 func (t *turn) setPlace() {
 	place := pick(t.dice, places...)
 	t.tell("the place becomes %s", place)
-	t.patch(object{"place": place + pick(t.dice, "", " ")})
+	t.change(object{"place": place + pick(t.dice, "", " ")})
 	t.expect(facts{factPlace: place})
 }
 
 func (t *turn) setSetup() {
 	setup := at(t.wedding.view.Start, t.between(7, 10), 0)
 	t.tell("the set-up is at %s", setup.Format(timeOfDay))
-	t.patch(object{"setupTime": setup})
+	t.change(object{"setupTime": setup})
 }
 
 func (t *turn) clearPlace() {
 	t.tell("the place is cleared")
-	t.patch(object{"place": nil})
+	t.change(object{"place": nil})
 	t.expect(facts{factPlace: ""})
 }
 
 func (t *turn) setGuests() {
 	guests := t.between(78, 84)
 	t.tell("there are %d guests", guests)
-	t.patch(object{"guestCount": guests})
+	t.change(object{"guestCount": guests})
 	t.expect(facts{factGuests: strconv.Itoa(guests)})
 }
 
 func (t *turn) respellCouple() {
 	name := t.someSpelling()
 	t.tell("the couple is spelled %s", name)
-	t.patch(object{"couple": name})
+	t.change(object{"couple": name})
 }
 
 func (t *turn) setZone() {
 	zone := pick(t.dice, "Europe/Berlin", "Europe/Lisbon", "Europe/Athens")
 	t.tell("the time zone becomes %s", zone)
-	t.patch(object{"timeZone": zone})
+	t.change(object{"timeZone": zone})
 }
 
 func (t *turn) undo() {
@@ -111,13 +115,13 @@ func (t *turn) undo() {
 
 func (t *turn) postpone() {
 	t.tell("postponed")
-	t.patch(object{"status": "postponed"})
+	t.change(object{"status": "postponed"})
 	t.expect(facts{factStatus: statusPostponed, factStart: ""})
 }
 
 func (t *turn) cancel() {
 	t.tell("cancelled")
-	t.patch(object{"status": "cancelled"})
+	t.change(object{"status": "cancelled"})
 	t.expect(facts{factStatus: statusOff})
 }
 

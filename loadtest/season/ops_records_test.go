@@ -127,7 +127,7 @@ func (t *turn) editBookingSilently() {
 	t.moveCeremony()
 }
 
-// moveJob moves the ceremony in her studio's system, and the planner accepts that. The bridge later repeats the webhook.
+// moveJob moves the ceremony in her studio's system, and the planner decides on that. The bridge later repeats the webhook.
 func (t *turn) moveJob() {
 	start := t.someTime().Add(time.Minute) // no write has had that value
 	t.tell("%s's studio moves the ceremony to %s", t.her.name, start.Format(timeOfDay))
@@ -141,6 +141,11 @@ func (t *turn) moveJob() {
 	t.changesNothing(func() { t.sendWebhook(hook) })
 	t.late = append(t.late, hook)
 	t.requireAttention("conflict", "start")
+	if t.oneIn(3) {
+		t.tell("the planner dismisses that")
+		t.dismiss("start")
+		return
+	}
 	t.accept("start")
 	t.expect(facts{factStart: instant(start)})
 }

@@ -40,6 +40,7 @@ type row struct {
 	NeedsAttention        bool
 	Retrying              bool
 	Remarks               []remark
+	Answer                *struct{}
 	CallTimes             []time.Time
 }
 
@@ -67,6 +68,10 @@ type finding struct {
 // judge runs all checks. Nothing may be held or retried any more.
 func (w *world) judge() (findings []finding) {
 	w.observe()
+	findings = w.findings
+	if w.features.has(restores) {
+		findings = append(findings, checkDrained(w.pending(), w.awaitingReview())...)
+	}
 	for _, wed := range w.weddings {
 		for _, e := range w.gather(wed) {
 			findings = append(findings, e.judge()...)

@@ -25,6 +25,7 @@ type recipeSystem struct {
 	mu       sync.Mutex
 	down     bool
 	losing   int // the number of responses that it will lose
+	writes   arrivals
 	messages []message
 	rows     map[string]object // by the field ID
 }
@@ -77,6 +78,7 @@ func (r *recipeSystem) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
+	r.writes = append(r.writes, arrival{at: r.now(), vendor: r.name, text: fmt.Sprint(body)})
 	if body.Text != "" {
 		whole := message{at: r.now(), to: chatAddress, text: body.Text, unanswered: r.losing > 0}
 		r.messages = append(r.messages, whole.split("\n\n----\n\n")...)
@@ -112,6 +114,12 @@ func (r *recipeSystem) shown() []message {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.messages)
+}
+
+func (r *recipeSystem) received() arrivals {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.writes)
 }
 
 // record reads the wedding's row. The rows of its duplicates must be closed.

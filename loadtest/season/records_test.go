@@ -29,6 +29,20 @@ type systems struct {
 
 const ownHour = 21
 
+// recordKeepers returns those of her simulators that are set, without the base.
+func (s *systems) recordKeepers() (all []vendors.Vendor) {
+	if s.workspace != nil {
+		all = append(all, s.workspace, s.shootQ)
+	}
+	if s.venue != nil {
+		all = append(all, s.venue)
+	}
+	if s.rentals != nil {
+		all = append(all, s.rentals)
+	}
+	return all
+}
+
 // A vendorRecord is what one of a supplier's systems has about a wedding. It has only the facts that the system keeps.
 type vendorRecord struct {
 	system string

@@ -45,8 +45,8 @@ func (t *turn) editorKey(owner object) string {
 	return decode[struct{ Key string }](t.call("POST /api/keys", key)).Key
 }
 
-// afterSeason is the expiry of tokens, in the year 2100.
-const afterSeason int64 = 4102444800
+// afterSeason is the expiry of tokens.
+var afterSeason = opening.AddDate(10, 0, 0).Unix()
 
 // fromApp returns a sender that uses a WebSocket. Its token names the owner. If that is nil, it is a guest's, who may also read the
 // couple's channel.

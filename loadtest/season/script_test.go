@@ -76,10 +76,15 @@ func (s script) playRound(w *world, round int) {
 	rest := time.Duration(d.between(2, 6)) * day
 	if next, planned := w.nextWedding(); planned && s.endsOnTheMorning(round) {
 		begin, rest = at(next, 6, 0), 3*time.Hour
+		w.onTheMorning = true
 	}
 	w.advanceTo(begin)
+	w.backedUp = false
 	for i := range stepsPerRound {
 		s.playStep(w, round*stepsPerRound+i+1)
+	}
+	if w.saved != nil {
+		w.newTurn(d, pick(d, w.weddings...)).restore()
 	}
 	w.repairVendors()
 	for range 3 { // the notice of a recovery takes two periodic checks, and quiet hours may then hold it

@@ -44,7 +44,12 @@ func TestSeason(t *testing.T) {
 
 func TestClusterSeason(t *testing.T) {
 	t.Parallel()
-	onThreeNodes.run(t, 3)
+	for _, c := range onThreeNodes {
+		t.Run(c.features, func(t *testing.T) {
+			t.Parallel()
+			c.run(t, 3)
+		})
+	}
 }
 
 func selectCombinations() []combination {

@@ -32,11 +32,20 @@ const (
 )
 
 var (
-	berlin = must.Get(time.LoadLocation("Europe/Berlin"))
-	// opening is when each season begins: two weeks before the clocks change, and in the future, because ClickHouse expires
-	// rows in real time.
-	opening = time.Date(2035, time.March, 12, 10, 0, 0, 0, berlin)
+	berlin  = must.Get(time.LoadLocation("Europe/Berlin"))
+	opening = openingAfter(time.Now().Year()) // when each season begins
 )
+
+// openingAfter returns the next 12 March that is a Monday, two weeks before the clocks change. A seed thus has the same dates and
+// weekdays in whichever year it runs. A season must be in the future, because ClickHouse expires rows in real time.
+func openingAfter(year int) time.Time {
+	for {
+		year++
+		if t := time.Date(year, time.March, 12, 10, 0, 0, 0, berlin); t.Weekday() == time.Monday {
+			return t
+		}
+	}
+}
 
 // A stage is the nodes of one run, their clock and their vendors. Its methods fail through package must.
 type stage struct {
@@ -50,6 +59,7 @@ type stage struct {
 
 	requests int         // counts them, so that the nodes take turns
 	wroteAt  []time.Time // of each request that may have changed something
+	lost     *[]request  // between a backup and its restore, the admin's requests that may change something
 	closers  []func() error
 }
 
@@ -204,8 +214,16 @@ func (s *stage) await(what string, happened func() bool) {
 // advance stops at a whole second, so that the number of readings of the clock does not affect later steps.
 func (s *stage) advance(d time.Duration) { s.advanceTo(s.now().Add(d).Truncate(time.Second)) }
 
+// advanceTo gives up only once the clock stands still. On a busy machine, three nodes need long for the retries of many vendors.
 func (s *stage) advanceTo(t time.Time) {
-	ctx, cancel := context.WithTimeout(s.ctx, patience)
-	defer cancel()
-	must.Do(s.clock.AdvanceTo(ctx, t))
+	for {
+		from := s.now()
+		ctx, cancel := context.WithTimeout(s.ctx, patience)
+		err := s.clock.AdvanceTo(ctx, t)
+		cancel()
+		if !errors.Is(err, context.DeadlineExceeded) || s.now().Sub(from) < time.Second {
+			must.Do(err)
+			return
+		}
+	}
 }

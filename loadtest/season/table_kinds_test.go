@@ -1,6 +1,7 @@
 package season_test
 
 import (
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -22,11 +23,20 @@ type messageKind struct {
 type exceptions map[string]func(*scene)
 
 var messageKinds = []messageKind{
-	{name: "introduction", outcome: "Introduction", says: `^.*Lindqvist.*Wedding details`, cause: (*scene).bookAnother},
-	{name: "several weddings", outcome: "Introduction", says: `(?s)Lindqvist.*Moreau|Moreau.*Lindqvist`, cause: (*scene).bookTwo},
+	{
+		name: "introduction", outcome: "Introduction", says: `^.*Lindqvist.*Wedding details`, cause: (*scene).bookAnother,
+		except: exceptions{"filter": (*scene).isWithheld},
+	},
+	{
+		name: "several weddings", outcome: "Introduction", says: `(?s)Lindqvist.*Moreau|Moreau.*Lindqvist`, cause: (*scene).bookTwo,
+		except: exceptions{"filter": (*scene).isWithheld},
+	},
 	{name: "routed", outcome: "Change", says: `Ceremony: 16:00 \(was 15:00\)`, cause: (*scene).moveCeremony},
-	{name: "update", outcome: "Change", says: `Ceremony: 16:00 \(was 15:00\)`, cause: (*scene).publishElsewhere},
-	{name: "digest", outcome: "Change", says: `Ceremony: 16:00 \(was 15:00\)`, prepare: (*scene).useDigest, cause: (*scene).moveTwice},
+	{name: "passed on", outcome: "Change", says: `Ceremony: 16:00 \(was 15:00\)`, cause: (*scene).publishElsewhere},
+	{
+		name: "digest", outcome: "Change", says: `Ceremony: 16:00 \(was 15:00\)`, prepare: (*scene).useDigest, cause: (*scene).moveTwice,
+		except: exceptions{"filter": (*scene).hasBothMoves},
+	},
 	{
 		name: "delay", outcome: "Delay", says: `20 minutes late`, cause: (*scene).runLate,
 		except: exceptions{"quiet hours": (*scene).arrivesAtNight},
@@ -52,16 +62,16 @@ var messageKinds = []messageKind{
 	},
 	{
 		name: "replay", outcome: "Change", says: `Ceremony: 16:00 \(was 15:00\)`, prepare: (*scene).refuseChange, cause: (*scene).replay,
-		except: exceptions{"quiet hours": (*scene).arrivesAtNight, "slo": (*scene).doesNotCount},
+		except: exceptions{"quiet hours": (*scene).arrivesAtNight, "slo": (*scene).doesNotCount, "filter": (*scene).isWithheld},
 	},
 	{
 		name: "backfill", outcome: "Change", says: `Ceremony: 16:00 \(was 15:00\)`, prepare: (*scene).refuseChange, cause: (*scene).backfill,
-		except: exceptions{"quiet hours": (*scene).arrivesAtNight, "slo": (*scene).doesNotCount},
+		except: exceptions{"quiet hours": (*scene).arrivesAtNight, "slo": (*scene).doesNotCount, "filter": (*scene).isWithheld},
 	},
 	{
 		name: "call", outcome: "Call", says: `(?i)call Ada`, features: featureSet{reminders}, toPlanner: true, cause: (*scene).staySilent,
 		except: exceptions{ // whatever keeps messages from her must not keep this one from the planner
-			"unsubscribing": (*scene).arrives, "quiet hours": (*scene).arrives, "filter": (*scene).arrives,
+			"unsubscribing": (*scene).arrives, "quiet hours": (*scene).arrives,
 			"transform": (*scene).arrives, "budget": (*scene).arrives, "link": (*scene).hasNoLink,
 		},
 	},
@@ -84,6 +94,13 @@ func (s *scene) moveCeremony() { s.patch(object{"start": s.start.Add(time.Hour)}
 func (s *scene) moveTwice() {
 	s.patch(object{"start": s.start.Add(2 * time.Hour)})
 	s.moveCeremony()
+}
+
+// hasBothMoves expects a message for each change of moveTwice, because a wedding's repairs do not wait for a digest.
+func (s *scene) hasBothMoves() {
+	all := s.caused()
+	s.require(len(all) == 2, "%d messages have arrived instead of 2", len(all))
+	s.require(strings.Contains(all[1][0].text, "Ceremony: 16:00 (was 17:00)"), "the second move has not arrived")
 }
 
 func (s *scene) cancel() { s.patch(object{"status": "cancelled"}) }

@@ -26,7 +26,7 @@ var messageRules = []messageRule{
 	{"unsubscribing", "", (*scene).unsubscribe, (*scene).isWithheld},
 	{"budget", "", (*scene).spendBudget, (*scene).isOverBudget},
 	{"quiet hours", "", (*scene).setQuietHours, (*scene).arrivesInTheMorning},
-	{"filter", "", (*scene).filterEverything, (*scene).isWithheld},
+	{"filter", "", (*scene).filterEverything, (*scene).arrives}, // what she has been told is kept true
 	{"transform", "applyMapping", (*scene).addNote, (*scene).hasNote},
 	{"record", "noteContents", nil, (*scene).isRecorded},
 	{"slo", "", nil, (*scene).countsOnce},

@@ -45,6 +45,11 @@ type world struct {
 
 	recipeSystems []*recipeSystem
 
+	saved        *savedState // the backup that has yet to be restored, or nil
+	backedUp     bool        // in this round
+	onTheMorning bool        // this round is on the morning of a wedding
+	findings     []finding   // of the steps
+
 	minorGuests  bool // the settings make the guest count minor
 	killedAt     []time.Time
 	judgedEvents []string // their IDs

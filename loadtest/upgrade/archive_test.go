@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -18,11 +19,15 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-var update = flag.Bool("update", false, "let the latest release write its archives in testdata")
+var (
+	update = flag.Bool("update", false, "let the latest release write its archives in testdata")
+	aged   = flag.Bool("aged", false, "let the events in the archives expire, as they do after a year")
+)
 
 // releases has the commits of all releases, oldest first, as they appear in the names of the archives. A.tar.gz is data that
-// release A has written, and A+B.tar.gz is the same data after release B has opened it.
-var releases = []string{"c77197b", "5b36841", "6fb8f1f", "84fabde", "7d8ab4b", "a141b95", "a854982", "475938d"}
+// release A has written, and A+B.tar.gz is the same data after release B has opened it. Since 1.8, backups/A.tar.gz is
+// an online backup that release A has made.
+var releases = []string{"c77197b", "5b36841", "6fb8f1f", "84fabde", "7d8ab4b", "a141b95", "a854982", "475938d", "efdd551"}
 
 // manifest says what a release showed of the data in its archive. It is stored beside the data directory.
 type manifest struct {
@@ -30,6 +35,7 @@ type manifest struct {
 	Key          string
 	Link         string // the path of an unanswered confirmation link, if the release has weddings
 	RefreshToken string `json:",omitempty"` // the only one that Tripleseat still accepts, since release 1.7
+	Chat         bool   `json:",omitempty"` // the data has chatWedding, since release 1.8
 	Responses    map[string]any
 	Histories    map[string]any // the responses that list events
 	Written      time.Time
@@ -49,12 +55,18 @@ func TestArchivedDataOpens(t *testing.T) {
 			if *update {
 				t.Run("write", func(t *testing.T) { writeArchive(t, release) })
 			}
+			if *update && release == latestRelease() {
+				t.Run("write backup", writeBackup)
+			}
 			later, _ := filepath.Glob(archiveFile(release + "+*")) // the pattern is valid
 			for _, file := range append([]string{archiveFile(release)}, later...) {
 				t.Run(strings.TrimSuffix(filepath.Base(file), ".tar.gz"), func(t *testing.T) {
 					ctx := within(t, 5*time.Minute)
 					newArchive(ctx, t, release).check(ctx, file)
 				})
+			}
+			if slices.Index(releases, release) >= slices.Index(releases, firstBackup) {
+				t.Run("backup", func(t *testing.T) { checkBackup(t, release) })
 			}
 		})
 	}
@@ -71,13 +83,15 @@ func TestEveryArchiveIsOpened(t *testing.T) {
 	}
 }
 
+func latestRelease() string { return releases[len(releases)-1] }
+
 func archiveFile(name string) string { return filepath.Join("testdata", name+".tar.gz") }
 
 // writeArchive lets the latest release write its own archive, or open that of an earlier release.
 func writeArchive(t *testing.T, release string) {
 	t.Helper()
 	ctx := within(t, 5*time.Minute)
-	a, latest := newArchive(ctx, t, release), releases[len(releases)-1]
+	a, latest := newArchive(ctx, t, release), latestRelease()
 	if release == latest {
 		a.pack(archiveFile(latest), a.fill(ctx))
 	} else {
@@ -88,12 +102,15 @@ func writeArchive(t *testing.T, release string) {
 // archive is a node whose data is packed into a file in testdata, or unpacked from one.
 type archive struct {
 	*fixture
-	folder string // has the unpacked contents: the data directory and the manifest
+	release string // has written the data first
+	folder  string // has the unpacked contents: the data directory and the manifest
 }
 
 const (
 	manifestName = "manifest.json"
-	eventAge     = 365 * 24 * time.Hour // the longest retention that a node accepts
+	// The longest and the shortest retention that a node accepts.
+	longestEventAge  = 365 * 24 * time.Hour
+	shortestEventAge = 10 * time.Minute
 )
 
 // The simulators have fixed ports, because an integration loses its secrets when its address changes.
@@ -107,25 +124,24 @@ const (
 func newArchive(ctx context.Context, t *testing.T, release string) *archive {
 	t.Helper()
 	s := newFixtureWith(ctx, t, vendors.Config{Port: firstPort + portsEach*slices.Index(releases, release)})
-	s.cfg.Flags = append(s.cfg.Flags, "--name", "archived", "--clickhouse", "off", "--set", "log.eventAge="+eventAge.String(), "--set", "log.maxStore=1GiB")
-	return &archive{fixture: s, folder: filepath.Dir(s.cfg.Dir)}
+	s.AddFlags("--name", "archived", "--clickhouse", "off", "--set", "log.eventAge="+longestEventAge.String(), "--set", "log.maxStore=1GiB")
+	return &archive{fixture: s, release: release, folder: filepath.Dir(s.Dir)}
 }
 
 // fill lets the latest release store one of everything.
 func (a *archive) fill(ctx context.Context) manifest {
 	a.t.Helper()
-	a.begin(released)
-	a.ready(ctx)
+	a.start(ctx, released)
 	a.store(ctx)
 	a.call(ctx, http.MethodPost, "/api/integrations/"+office+"/pause", `{"reason":"keeps the digest"}`)
 	a.storeWeddings(ctx)
 
-	m := manifest{Key: a.key, Written: time.Now(), RefreshToken: a.storeRenewedTokens(ctx)}
+	m := manifest{Key: a.key, Written: time.Now(), Chat: true, RefreshToken: a.storeRenewedTokens(ctx)}
 	for _, v := range a.connected {
 		m.Connected = append(m.Connected, v.Name())
 	}
 	links := a.invite(ctx, "quinta", time.Date(2091, 9, 8, 14, 0, 0, 0, time.UTC), "baker", "tent")
-	a.answer(ctx, links["baker"], "confirm", "")
+	a.answer(ctx, links["baker"], "confirm", "Três andares")
 	m.Link = links["tent"]
 	a.send(ctx,
 		request{http.MethodPatch, "/api/agencies/sposi", `{"name":"Sposi Felici"}`},
@@ -133,12 +149,11 @@ func (a *archive) fill(ctx context.Context) manifest {
 		request{http.MethodPatch, "/api/weddings/lago", `{"timeZone":"Europe/Rome","start":"2091-07-07T15:00:00Z"}`},
 		request{http.MethodPut, "/api/weddings/lago/schedule/ritratti", `{"title":"Ritratti","after":"ceremony","offset":70}`},
 		request{http.MethodPost, "/api/weddings/lago/draft/items", `{"text":"21:00 Fuochi"}`})
-	a.storeStrictReport(ctx)
-	a.storeOutdatedSupplier(ctx)
+	a.storeChat(ctx)
 	a.routed(ctx)
 	m.Responses = a.responses(ctx, "/api/integrations", "/api/mappings", "/api/keys", "/api/agencies", "/api/contacts",
-		"/api/weddings/quinta", "/api/weddings/quinta/participants", "/api/weddings/quinta/history",
-		"/api/weddings/lago/schedule", "/api/weddings/lago/draft", "/api/weddings/"+strayWedding, "/api/weddings/"+outdatedWedding)
+		"/api/weddings/quinta", "/api/weddings/quinta/participants", "/api/weddings/quinta/history", "/api/weddings/quinta/remarks",
+		"/api/weddings/lago/schedule", "/api/weddings/lago/draft", "/api/weddings/"+chatWedding, "/api/event-types/menu.chosen")
 	m.Histories = a.responses(ctx, "/api/channels/told:c1/history", "/api/channels/held:digest/history")
 	a.stop(ctx)
 	return m
@@ -148,10 +163,7 @@ func (a *archive) fill(ctx context.Context) manifest {
 func (a *archive) reopen(ctx context.Context, file string) manifest {
 	a.t.Helper()
 	m := a.unpack(file)
-	a.begin(released)
-	a.ready(ctx)
-	a.checkResponses(ctx, m.Responses)
-	a.checkWeddings(ctx)
+	a.open(ctx, released, m)
 	a.routed(ctx)
 	a.stop(ctx)
 	return m
@@ -184,6 +196,32 @@ func (a *archive) unpack(file string) (m manifest) {
 	return m
 }
 
+// open starts a program on the unpacked data, and checks what it shows before and after the migration.
+//
+// No node keeps events for more than a year. Those of an older archive must be removed, and its other data must do without them.
+func (a *archive) open(ctx context.Context, program string, m manifest) {
+	a.t.Helper()
+	expired := *aged || time.Since(m.Written) > longestEventAge-time.Hour
+	if expired { // so that none expires during the test
+		a.AddFlags("--set", "log.eventAge="+shortestEventAge.String())
+	}
+	a.start(ctx, program)
+	a.checkResponses(ctx, m.Responses)
+	a.awaitMigration(ctx)
+	a.checkResponses(ctx, m.Responses)
+	if !expired {
+		a.checkResponses(ctx, m.Histories)
+		a.checkWeddings(ctx)
+		return
+	}
+	for path := range m.Histories {
+		a.await(ctx, path, `"events":[]`)
+	}
+	if m.Link != "" { // the first two releases have stored only the wedding's events
+		a.checkSharedWedding(ctx)
+	}
+}
+
 // awaitMigration waits until the job has finished, and is therefore not listed.
 func (a *archive) awaitMigration(ctx context.Context) {
 	a.t.Helper()
@@ -198,11 +236,7 @@ func (a *archive) check(ctx context.Context, file string) {
 	a.t.Helper()
 	m := a.unpack(file)
 	a.key = m.Key
-	a.begin(current)
-	a.ready(ctx)
-	a.checkResponses(ctx, m.Responses)
-	a.awaitMigration(ctx)
-	a.checkResponses(ctx, m.Responses)
+	a.open(ctx, current, m)
 	a.checkKey(ctx)
 
 	for _, v := range a.sims.All() {
@@ -212,7 +246,7 @@ func (a *archive) check(ctx context.Context, file string) {
 	}
 	a.checkSecrets(ctx)
 	a.addOwner(ctx)
-	a.checkWaiting(ctx)
+	a.checkEqualWrites(ctx)
 	if m.Link != "" {
 		a.answer(ctx, m.Link, "confirm", "")
 		for _, id := range []string{"baker", "tent"} {
@@ -221,14 +255,48 @@ func (a *archive) check(ctx context.Context, file string) {
 	}
 	if m.RefreshToken != "" {
 		a.checkRenewedTokens(ctx, m.RefreshToken)
+	}
+	if a.release == lenientRelease {
 		a.checkOutdatedSupplier(ctx)
-		a.await(ctx, "/api/incidents", "declare rsvp.received", "may publish timeline.updated")
 	}
-	if time.Since(m.Written) < eventAge-time.Hour { // the rest needs the archive's events
-		a.checkResponses(ctx, m.Histories)
-		a.checkWeddings(ctx)
-		a.call(ctx, http.MethodPost, "/api/integrations/"+office+"/resume", "")
-		a.checkDigest()
+	if file == archiveFile(lenientRelease) {
+		a.checkStrictReport(ctx)
 	}
+	if m.Chat {
+		a.checkChat(ctx)
+	}
+	a.call(ctx, http.MethodPost, "/api/integrations/"+office+"/resume", "")
+	a.checkDigest()
 	a.stop(ctx)
+}
+
+// checkEqualWrites is like checkWaiting, for the archives whose pending deliveries have no note and all write the same. Each must
+// either arrive or be skipped.
+func (a *archive) checkEqualWrites(ctx context.Context) {
+	a.t.Helper()
+	skipped := func() int {
+		n, _, err := a.Metric(ctx, `wedsync_deliveries_total{outcome="skipped",vendor="studiocloud"}`)
+		if err != nil {
+			a.t.Fatal(err)
+		}
+		return int(n)
+	}
+	before := skipped()
+	a.resumeWaiting(ctx)
+	testkit.EventuallyEqual(a.t, "the pending deliveries to arrive or be skipped", waitingChannels*(waitingEach+1), func() int {
+		return len(a.taken(a.sims.StudioCloud, "wait", 0)) + skipped() - before
+	})
+	for c := range waitingChannels {
+		prefix := fmt.Sprintf("wait%d", c)
+		got := a.taken(a.sims.StudioCloud, prefix, 1)
+		var want []string
+		for n := range waitingEach {
+			if id := eventID(prefix, n); slices.Contains(got, id) {
+				want = append(want, id)
+			}
+		}
+		if want = append(want, eventID(prefix, waitingEach)); !slices.Equal(got, want) {
+			a.t.Errorf("the pending deliveries arrived as %q, want %q", got, want)
+		}
+	}
 }

@@ -16,8 +16,7 @@ func TestReleasedBackupsAreRestored(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := &fixture{place: newPlace(t, "--clickhouse", "off")}
-	s.begin(released)
-	s.ready(ctx)
+	s.start(ctx, released)
 	var feed string
 	move := func(start time.Time) {
 		s.call(ctx, http.MethodPost, "/api/channels/supplier:dashboard:3/publish",
@@ -35,7 +34,7 @@ func TestReleasedBackupsAreRestored(t *testing.T) {
 	move(kept)
 	sequence(kept)
 	backup := filepath.Join(t.TempDir(), "backup")
-	_, err := command("", nil, released, "log", "backup", "--to", backup, "--addr", s.URL(), "--data", s.cfg.Dir)
+	_, err := command("", nil, released, "log", "backup", "--to", backup, "--addr", s.URL(), "--data", s.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,14 +42,13 @@ func TestReleasedBackupsAreRestored(t *testing.T) {
 	lost := sequence(kept.Add(time.Hour))
 	s.stop(ctx)
 
-	if err = os.RemoveAll(filepath.Join(s.cfg.Dir, "log")); err == nil {
-		_, err = command("", nil, current, "log", "restore", "--from", backup, "--data", s.cfg.Dir)
+	if err = os.RemoveAll(filepath.Join(s.Dir, "log")); err == nil {
+		_, err = command("", nil, current, "log", "restore", "--from", backup, "--data", s.Dir)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.begin(current)
-	s.ready(ctx)
+	s.start(ctx, current)
 	s.await(ctx, "/api/preflight", "Uma and Lev", `"kind":"unreviewed"`, `"unreviewed":1`)
 	if n := sequence(kept); n <= lost {
 		t.Errorf("the feed's sequence went from %d to %d", lost, n)

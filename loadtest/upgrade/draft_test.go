@@ -15,9 +15,8 @@ func TestDraftsAndWaitingMessagesOutliveTheUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := &season{fixture: newFixture(ctx, t)}
-	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off")
-	s.begin(released)
-	s.ready(ctx)
+	s.AddFlags("--clickhouse", "off")
+	s.start(ctx, released)
 	s.invite(ctx, "moor", time.Now().AddDate(0, 5, 0), "piper")
 	s.send(ctx,
 		request{http.MethodPost, "/api/integrations/piper/pause", `{"reason":"upgrade"}`},
@@ -29,8 +28,7 @@ func TestDraftsAndWaitingMessagesOutliveTheUpgrade(t *testing.T) {
 	before := s.responses(ctx, "/api/weddings/moor/draft")
 	s.stop(ctx)
 
-	s.begin(current)
-	s.ready(ctx)
+	s.start(ctx, current)
 	s.checkResponses(ctx, before)
 	s.await(ctx, "/api/weddings?drafted=true", "moor")
 	s.call(ctx, http.MethodPost, "/api/integrations/piper/resume", "")

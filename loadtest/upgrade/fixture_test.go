@@ -31,7 +31,7 @@ const (
 )
 
 // parkLimit keeps the pending deliveries in an archive for fifty years.
-const parkLimit = "438000h"
+const parkLimit = 50 * 365 * 24 * time.Hour
 
 // digestWindow is usually longer than a restart takes, but the test does not depend on that.
 const digestWindow = 20 * time.Second
@@ -70,7 +70,7 @@ func newFixtureWith(ctx context.Context, t *testing.T, simulators vendors.Config
 // call sends a request that must succeed. The body is literal JSON, as a user of the release would write it.
 func (s *fixture) call(ctx context.Context, method, path, body string) string {
 	s.t.Helper()
-	answer, err := s.api.Send(ctx, method, path, []byte(body))
+	answer, err := s.API.Send(ctx, method, path, []byte(body))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -79,8 +79,12 @@ func (s *fixture) call(ctx context.Context, method, path, body string) string {
 
 func (s *fixture) publish(ctx context.Context, channel, kind, id string) {
 	s.t.Helper()
-	s.call(ctx, http.MethodPost, "/api/channels/"+channel+"/publish", fmt.Sprintf(`{"id":%q,"type":%q,"payload":{"coupleId":"c1",
-		"coupleName":"Amélie & Jonas","venue":"Old Mill","guestCount":120,"ceremonyTime":"2091-06-12T16:00:00+02:00"}}`, id, kind))
+	note := ""
+	if strings.HasPrefix(channel, "wait:") { // otherwise the CRM's equal writes would be skipped
+		note = `"notes":"No flash",`
+	}
+	s.call(ctx, http.MethodPost, "/api/channels/"+channel+"/publish", fmt.Sprintf(`{"id":%q,"type":%q,"payload":{"coupleId":"c1",%s
+		"coupleName":"Amélie & Jonas","venue":"Old Mill","guestCount":120,"ceremonyTime":"2091-06-12T16:00:00+02:00"}}`, id, kind, note))
 }
 
 // health waits until an integration's health satisfies wanted.
@@ -89,7 +93,7 @@ func (s *fixture) health(ctx context.Context, integration string, wanted func(ev
 	var h event.Health
 	testkit.Eventually(s.t, "the health of "+integration, func() (string, bool) {
 		var err error
-		h, err = s.api.Health(ctx, integration)
+		h, err = s.API.Health(ctx, integration)
 		return fmt.Sprintf("%+v, %v", h, err), err == nil && wanted(h)
 	})
 	return h
@@ -102,7 +106,7 @@ func (s *fixture) routed(ctx context.Context) {
 		var status struct {
 			Log struct{ Shards []struct{ RouteLag int } }
 		}
-		err := s.api.Call(ctx, http.MethodGet, "/api/status", nil, &status)
+		err := s.API.Call(ctx, http.MethodGet, "/api/status", nil, &status)
 		lag := 0
 		for _, shard := range status.Log.Shards {
 			lag += shard.RouteLag
@@ -130,6 +134,7 @@ func (s *fixture) taken(v vendors.Vendor, prefix string, count int) (ids []strin
 func (s *fixture) store(ctx context.Context) {
 	s.t.Helper()
 	s.connect(ctx)
+	s.addOwner(ctx)
 	var made struct{ Key string }
 	if err := json.Unmarshal([]byte(s.call(ctx, http.MethodPost, "/api/keys", `{"name":"season-team","scopes":["channels:read"]}`)), &made); err != nil {
 		s.t.Fatal(err)
@@ -164,7 +169,8 @@ func (s *fixture) store(ctx context.Context) {
 	})
 	s.publish(ctx, "held:night", "timeline.updated", "night-1")
 	s.health(ctx, couple, func(h event.Health) bool { return h.Scheduled == 1 })
-	for n, kind := range []string{"timeline.updated", "timeline.updated", "guest_count.changed"} {
+	// The last event states no facts, because a message that only repeats them is skipped.
+	for n, kind := range []string{"timeline.updated", "timeline.updated", "client.message"} {
 		s.publish(ctx, "held:digest", kind, eventID("digest", n))
 	}
 	s.health(ctx, office, func(h event.Health) bool { return h.Scheduled == 3 || len(s.sims.Slack.Received()) > 0 })
@@ -195,7 +201,7 @@ func (s *fixture) connect(ctx context.Context) {
 		"waiting": `{"pattern":"wait:*","targets":[{"integration":"studiocloud"}],"when":"payload.guestCount > 100","fields":{"venue":"payload.venue + ', hall'"}}`,
 		"told":    `{"pattern":"told:{coupleId}","types":["timeline.updated"],"targets":[{"integration":"webhook"}]}`,
 		"digests": fmt.Sprintf(`{"pattern":"held:digest","types":["timeline.updated"],"targets":[{"integration":"slack","digest":{"window":%q}}]}`, digestWindow),
-		"each":    `{"pattern":"held:digest","types":["guest_count.changed"],"targets":[{"integration":"slack"}]}`,
+		"each":    `{"pattern":"held:digest","types":["client.message"],"targets":[{"integration":"slack"}]}`,
 		"nights": fmt.Sprintf(`{"pattern":"held:night","targets":[{"integration":"email","quietHours":{"from":%q,"to":%q,"timeZone":"UTC"}}]}`,
 			now.Add(-time.Hour).Format("15:04"), now.Add(12*time.Hour).Format("15:04")),
 	} {
@@ -203,7 +209,7 @@ func (s *fixture) connect(ctx context.Context) {
 	}
 }
 
-// addOwner takes the upgrade's step for a supplier whose integrations get channels that are not hers.
+// addOwner books the supplier whose integrations get channels that are not the supplier's own. Releases before 1.8 did not need that.
 func (s *fixture) addOwner(ctx context.Context) {
 	s.t.Helper()
 	s.call(ctx, http.MethodPatch, "/api/weddings/c1", `{"couple":"Amélie & Jonas"}`) // the first release has stored no weddings
@@ -231,10 +237,10 @@ func (s *fixture) pause(ctx context.Context) (answer string, replayed bool) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	for name, value := range map[string]string{"Authorization": "Bearer " + s.api.Key, "Content-Type": "application/json", "Idempotency-Key": "holiday-1"} {
+	for name, value := range map[string]string{"Authorization": "Bearer " + s.API.Key, "Content-Type": "application/json", "Idempotency-Key": "holiday-1"} {
 		req.Header.Set(name, value)
 	}
-	resp, err := s.api.HTTP.Do(req)
+	resp, err := s.API.HTTP.Do(req)
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -20,8 +20,7 @@ func TestMailboxPositionOutlivesTheUpgrade(t *testing.T) {
 	provider := imaptest.StartProvider(t)
 	settings, _ := json.Marshal(provider.Settings()) // strings and numbers always encode
 	s := &fixture{place: newPlace(t, "--clickhouse", "off")}
-	s.begin(released)
-	s.ready(ctx)
+	s.start(ctx, released)
 	s.send(ctx,
 		request{http.MethodPut, "/api/integrations/post", fmt.Sprintf(`{"vendor":"email","everybody":true,"settings":%s}`, settings)},
 		request{http.MethodPut, "/api/integrations/post/secrets", fmt.Sprintf(`{"password":%q}`, provider.Password)},
@@ -44,8 +43,7 @@ func TestMailboxPositionOutlivesTheUpgrade(t *testing.T) {
 	}
 	provider.Put(imaptest.Inbox, imaptest.Reply(sent, fresh))
 
-	s.begin(current)
-	s.ready(ctx)
+	s.start(ctx, current)
 	s.await(ctx, remarks, fresh)
 	got := s.call(ctx, http.MethodGet, remarks, "")
 	for text, want := range map[string]int{questions[0]: 1, questions[1]: 1, moved: 0, fresh: 1} {

@@ -1,8 +1,8 @@
 // Package upgrade tests the upgrade to the current program. It must open the archived data of every release, continue the work of
 // the latest release, run in a cluster with it, and offer its commands, settings, routes and metrics.
 //
-// The latest release is built from the repository's history. WEDSYNC_BINARY names the current program, which is built if
-// the variable is not set. The tests compare what programs read, and not sentences for people.
+// WEDSYNC_BINARY names the current program, and WEDSYNC_TEST_RELEASED the latest release's. "make upgrade" builds both,
+// and sets the variables. The tests compare what programs read, and not sentences for people.
 package upgrade_test
 
 import (
@@ -23,7 +23,7 @@ func run(m *testing.M) int {
 	dir, err := os.MkdirTemp("", "wedsync-upgrade-*")
 	if err == nil {
 		defer func() { _ = os.RemoveAll(dir) }()
-		err = buildPrograms(dir) // before the tests' timeouts start
+		err = findPrograms(dir)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -52,8 +52,7 @@ func startMirroringProduct(ctx context.Context, t *testing.T) *mirroringProduct 
 		INSERT INTO feasts VALUES (12, 'Granary', '2091-05-19T13:00:00Z'), (13, 'Dovecote', '2091-06-02T13:00:00Z');
 		INSERT INTO hires VALUES (12, 'drums', 'drummer');
 		INSERT INTO courses VALUES (12, 'first', 'Soup', '2091-05-19T18:00:00Z'), (12, 'last', 'Sorbet', '2091-05-19T20:00:00Z')`)
-	p.begin(released)
-	p.ready(ctx)
+	p.start(ctx, released)
 	p.awaitOutbox(ctx)
 	p.await(ctx, "/api/weddings", "Granary", "Dovecote")
 	return p
@@ -90,14 +89,14 @@ func (p *mirroringProduct) awaitOutbox(ctx context.Context) {
 func (p *mirroringProduct) awaitAbsence(ctx context.Context, path, text string) {
 	p.t.Helper()
 	testkit.Eventually(p.t, path+" to lose "+text, func() (string, bool) {
-		body, err := p.api.Send(ctx, http.MethodGet, path, nil)
+		body, err := p.API.Send(ctx, http.MethodGet, path, nil)
 		return fmt.Sprintf("%s, %v", body, err), err == nil && !strings.Contains(string(body), text)
 	})
 }
 
 func (p *mirroringProduct) edit(ctx context.Context, method, path, body string) {
 	p.t.Helper()
-	if _, err := p.api.Send(ctx, method, path, []byte(body)); err != nil {
+	if _, err := p.API.Send(ctx, method, path, []byte(body)); err != nil {
 		p.t.Fatal(err)
 	}
 }
@@ -131,8 +130,7 @@ func TestOutboxOutlivesTheUpgrade(t *testing.T) {
 			p.execute(ctx, queuedChanges)
 			p.installSchema(ctx, first.schema)
 			p.execute(ctx, `INSERT INTO courses VALUES (12, 'main', 'Trout', '2091-05-19T19:00:00Z')`)
-			p.begin(first.node)
-			p.ready(ctx)
+			p.start(ctx, first.node)
 			p.awaitOutbox(ctx)
 			p.await(ctx, "/api/weddings/12", "Orangery", "Bisque", "Trout", "Toast", "Use the ferry")
 			p.await(ctx, "/api/weddings/12/participants", "piper", "harpist")
@@ -142,8 +140,7 @@ func TestOutboxOutlivesTheUpgrade(t *testing.T) {
 
 			if first.node != current {
 				p.stop(ctx)
-				p.begin(current)
-				p.ready(ctx)
+				p.start(ctx, current)
 			}
 			p.installSchema(ctx, current)
 			p.checkReconciliation(ctx)
@@ -168,7 +165,7 @@ func (p *mirroringProduct) checkReconciliation(ctx context.Context) {
 func (p *mirroringProduct) checkEarlierEdit(ctx context.Context) {
 	p.t.Helper()
 	diff := func() ([]byte, error) {
-		return exec.CommandContext(ctx, current, "outbox", "diff", "--ignore-edits", "--addr", p.URL(), "--data", p.cfg.Dir).CombinedOutput()
+		return exec.CommandContext(ctx, current, "outbox", "diff", "--ignore-edits", "--addr", p.URL(), "--data", p.Dir).CombinedOutput()
 	}
 	if output, err := diff(); err != nil {
 		p.t.Errorf("wedsync outbox diff: %v\n%s", err, output)

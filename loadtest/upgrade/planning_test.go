@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -36,10 +37,9 @@ func TestPlanningOutlivesTheUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := &season{fixture: newFixture(ctx, t)}
-	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off", "--set", "portal.url=http://"+s.cfg.Addr, "--set", "portal.google.url="+s.sims.Google.URL(),
+	s.AddFlags("--clickhouse", "off", "--set", "portal.url=http://"+s.Addr, "--set", "portal.google.url="+s.sims.Google.URL(),
 		"--set", "portal.google.clientId="+vendors.GoogleClientID, "--set", "portal.google.clientSecret="+vendors.GoogleClientSecret)
-	s.begin(released)
-	s.ready(ctx)
+	s.start(ctx, released)
 	s.storeAgency(ctx)
 	s.storeWedding(ctx)
 	s.connectCalendars(ctx)
@@ -54,8 +54,7 @@ func TestPlanningOutlivesTheUpgrade(t *testing.T) {
 		t.Fatal("the release has not held the message")
 	}
 
-	s.begin(current)
-	s.ready(ctx)
+	s.start(ctx, current)
 	for path, shown := range before {
 		for _, difference := range missing(path, shown, s.responses(ctx, path)[path]) {
 			reworded := path == "/api/mappings" && strings.Contains(difference, " title: ")
@@ -83,14 +82,14 @@ func (s *season) field(ctx context.Context, name, path, body string) string {
 func (s *season) storeAgency(ctx context.Context) {
 	s.t.Helper()
 	in, secrets := s.sims.Email.Integration("post")
-	if err := s.api.Connect(ctx, in, secrets); err != nil {
+	if err := s.API.Connect(ctx, in, secrets); err != nil {
 		s.t.Fatal(err)
 	}
 	s.call(ctx, http.MethodPatch, "/api/settings", `{"accounts":["post"]}`)
 	s.call(ctx, http.MethodPatch, "/api/agencies/sposi", `{"name":"Sposi Felici","color":"#204060"}`)
 	key := s.field(ctx, "key", "/api/keys", `{"name":"sposi","scopes":["weddings:read","weddings:write"],"owner":{"agencyId":"sposi"}}`)
-	s.agency = &place{t: s.t, api: nodeproc.NewClient(s.URL(), key)}
-	s.t.Cleanup(s.agency.api.Close)
+	s.agency = &place{&rig.Node{API: nodeproc.NewClient(s.URL(), key)}, s.t}
+	s.t.Cleanup(s.agency.API.Close)
 	s.person = s.invitePlanner(ctx)
 	jar, _ := cookiejar.New(nil) // never fails
 	s.planner = &http.Client{Jar: jar}
@@ -135,7 +134,7 @@ func (s *season) connectCalendars(ctx context.Context) {
 func (s *season) checkAgency(ctx context.Context) {
 	s.t.Helper()
 	s.agency.await(ctx, "/api/weddings/lago", "Darsena")
-	if body, err := s.agency.api.Send(ctx, http.MethodGet, "/api/weddings/other", nil); err == nil {
+	if body, err := s.agency.API.Send(ctx, http.MethodGet, "/api/weddings/other", nil); err == nil {
 		s.t.Errorf("the agency sees %s", body)
 	}
 	seesWedding := func() bool {

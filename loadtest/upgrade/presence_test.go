@@ -27,13 +27,13 @@ func (c *cluster) checkPresence(ctx context.Context, channel string) {
 		defer client.Close() //nolint:gocritic // all watchers must stay connected until the check ends
 	}
 	for i, watcher := range watchers {
-		testkit.Eventually(c.t, nodeName(i)+" to count all watchers", func() (string, bool) {
+		testkit.Eventually(c.t, c.nodes[i].Name+" to count all watchers", func() (string, bool) {
 			stats, err := watcher.PresenceStats(ctx)
 			return fmt.Sprintf("%+v, %v", stats, err), err == nil && stats.NumClients == nodes
 		})
-		testkit.Eventually(c.t, nodeName(i)+" to list all watchers", func() (string, bool) {
+		testkit.Eventually(c.t, c.nodes[i].Name+" to list all watchers", func() (string, bool) {
 			var p event.Presence
-			err := c.nodes[i].api.Call(ctx, http.MethodGet, "/api/channels/"+channel+"/presence", nil, &p)
+			err := c.nodes[i].API.Call(ctx, http.MethodGet, "/api/channels/"+channel+"/presence", nil, &p)
 			return fmt.Sprintf("%+v, %v", p, err), err == nil && len(p.Items) == nodes && !p.Partial
 		})
 	}
@@ -43,7 +43,7 @@ func (c *cluster) checkPresence(ctx context.Context, channel string) {
 	}
 	for i := range nodes {
 		// A watcher also sees itself and the later watchers join.
-		testkit.Eventually(c.t, nodeName(i)+" to see the guests join and leave", func() ([2]int, bool) {
+		testkit.Eventually(c.t, c.nodes[i].Name+" to see the guests join and leave", func() ([2]int, bool) {
 			joined, left := int(joins[i].Load()), int(leaves[i].Load())
 			return [2]int{joined, left}, joined >= 2*nodes-i && left == nodes
 		})
@@ -72,7 +72,7 @@ func (c *cluster) enter(ctx context.Context, node int, channel string, prepare f
 	select {
 	case <-subscribed:
 	case <-ctx.Done():
-		c.t.Fatalf("%s: cannot subscribe: %v", nodeName(node), ctx.Err())
+		c.t.Fatalf("%s: cannot subscribe: %v", c.nodes[node].Name, ctx.Err())
 	}
 	return client, sub
 }

@@ -18,42 +18,35 @@ var (
 	releasedSource string // the directory with that release's files
 )
 
-// buildPrograms extracts and builds the latest release in dir, and finds or builds the current program.
-func buildPrograms(dir string) error {
-	modules, err := filepath.Abs(filepath.Join(root, "loadtest", "js", "node_modules"))
-	if err == nil {
-		_, err = os.Stat(modules)
-	}
-	if err != nil {
+// findPrograms finds the current program and the latest release's, and extracts that release's files in dir.
+func findPrograms(dir string) (err error) {
+	if _, err := os.Stat(filepath.Join(root, "loadtest", "js", "node_modules")); err != nil {
 		return fmt.Errorf("ClickHouse and the SDKs are not installed (%w); run: make deps", err)
 	}
-	releasedSource, released = filepath.Join(dir, "source"), filepath.Join(dir, "wedsync-released")
-	if err := extractRelease(); err != nil {
+	if current, err = programIn("WEDSYNC_BINARY"); err != nil {
 		return err
 	}
-	if err := build(releasedSource, released); err != nil {
+	if released, err = programIn("WEDSYNC_TEST_RELEASED"); err != nil {
 		return err
 	}
-	if current = os.Getenv("WEDSYNC_BINARY"); current == "" {
-		current = filepath.Join(dir, "wedsync")
-		return build(root, current)
-	}
-	if current, err = filepath.Abs(current); err == nil {
-		_, err = os.Stat(current)
-	}
-	if err != nil {
-		return fmt.Errorf("WEDSYNC_BINARY: %w; build it with: make build", err)
-	}
-	return nil
+	releasedSource = filepath.Join(dir, "source")
+	return extractRelease(releasedSource)
 }
 
-func build(source, program string) error {
-	_, err := command(source, nil, "go", "build", "-trimpath", "-ldflags=-w", "-o", program, "./cmd/wedsync")
-	return err
+// programIn returns the absolute path of the program that an environment variable names.
+func programIn(variable string) (string, error) {
+	path := os.Getenv(variable)
+	if path == "" {
+		return "", fmt.Errorf("%s is not set; run: make upgrade", variable)
+	}
+	if _, err := os.Stat(path); err != nil {
+		return "", fmt.Errorf("%s: %w; run: make upgrade", variable, err)
+	}
+	return filepath.Abs(path)
 }
 
-// extractRelease writes the files of the commit that the Makefile names as RELEASED to releasedSource.
-func extractRelease() error {
+// extractRelease creates dir, and fills it with the commit that the Makefile names as RELEASED.
+func extractRelease(dir string) error {
 	makefile, err := os.ReadFile(filepath.Join(root, "Makefile"))
 	if err != nil {
 		return err
@@ -64,10 +57,10 @@ func extractRelease() error {
 	if err != nil {
 		return fmt.Errorf("%w\nif this clone lacks the commit, run: git fetch --unshallow", err)
 	}
-	if err := os.Mkdir(releasedSource, 0o750); err != nil {
+	if err := os.Mkdir(dir, 0o750); err != nil {
 		return err
 	}
-	_, err = command(releasedSource, files, "tar", "-x")
+	_, err = command(dir, files, "tar", "-x")
 	return err
 }
 
@@ -75,7 +68,6 @@ func extractRelease() error {
 func command(dir string, in []byte, name string, args ...string) ([]byte, error) {
 	cmd := exec.Command(name, args...)
 	cmd.Dir, cmd.Stdin = dir, bytes.NewReader(in)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as in "make build", to share its cache
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

@@ -11,7 +11,7 @@ type request struct{ method, path, body string }
 func (p *place) send(ctx context.Context, all ...request) {
 	p.t.Helper()
 	for _, r := range all {
-		if _, err := p.api.Send(ctx, r.method, r.path, []byte(r.body)); err != nil {
+		if _, err := p.API.Send(ctx, r.method, r.path, []byte(r.body)); err != nil {
 			p.t.Error(err)
 		}
 	}
@@ -61,4 +61,10 @@ func sinceSeventh(url string) []request {
 	return []request{
 		{http.MethodPut, "/api/integrations/jobs", `{"vendor":"webhook","everybody":true,"category":"project-management","settings":{"url":"` + url + `/{weddingId}"}}`},
 	}
+}
+
+// sinceNinth has requests that release 1.8 has made possible.
+var sinceNinth = []request{
+	{http.MethodPut, "/api/event-types/menu.chosen", `{"message":{"subject":"'Menu'"}}`},
+	{http.MethodPut, "/api/mappings/menus", `{"pattern":"menu:*","targets":[{"participants":true}]}`},
 }

@@ -40,17 +40,16 @@ func testStoredData(t *testing.T, clickhouse string, end func(context.Context, *
 	t.Helper()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
-	s.begin(released, "--clickhouse", clickhouse)
-	s.ready(ctx)
+	s.AddFlags("--clickhouse", clickhouse)
+	s.start(ctx, released)
 	s.store(ctx)
 	s.storeWeddings(ctx)
-	s.addOwner(ctx)
 	before, held := s.shown(ctx), s.health(ctx, couple, func(event.Health) bool { return true })
 	end(ctx, s)
 	s.sims.AnySystem.Faults().Clear()
 
-	s.begin(current, "--clickhouse", "embedded")
-	s.ready(ctx)
+	s.AddFlags("--clickhouse", "embedded")
+	s.start(ctx, current)
 	s.checkResponses(ctx, before)
 	s.health(ctx, couple, func(h event.Health) bool { return h.Scheduled == held.Scheduled && h.NextDue.Equal(held.NextDue) })
 	s.checkWeddings(ctx)
@@ -167,13 +166,19 @@ func (s *fixture) checkSecrets(ctx context.Context) {
 	}
 }
 
-// checkWaiting resumes the CRM. The pending deliveries must arrive once and in order, followed by new events.
-func (s *fixture) checkWaiting(ctx context.Context) {
+// resumeWaiting publishes a new event behind each channel's pending deliveries, and resumes the CRM.
+func (s *fixture) resumeWaiting(ctx context.Context) {
 	s.t.Helper()
 	for c := range waitingChannels {
 		s.publish(ctx, fmt.Sprintf("wait:%d", c), "timeline.updated", eventID(fmt.Sprintf("wait%d", c), waitingEach))
 	}
 	s.call(ctx, http.MethodPost, "/api/integrations/"+crm+"/resume", "")
+}
+
+// checkWaiting resumes the CRM. The pending deliveries must arrive once and in order, followed by new events.
+func (s *fixture) checkWaiting(ctx context.Context) {
+	s.t.Helper()
+	s.resumeWaiting(ctx)
 	for c := range waitingChannels {
 		prefix := fmt.Sprintf("wait%d", c)
 		var want []string
@@ -211,7 +216,7 @@ func (s *fixture) checkRecords(ctx context.Context) {
 		var found struct {
 			Items []struct{ EventID, Outcome string }
 		}
-		err := s.api.Call(ctx, http.MethodGet, "/api/deliveries?channel=told:c1", nil, &found)
+		err := s.API.Call(ctx, http.MethodGet, "/api/deliveries?channel=told:c1", nil, &found)
 		var events []string
 		for _, d := range found.Items {
 			events = append(events, d.EventID+" "+d.Outcome)

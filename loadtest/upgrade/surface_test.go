@@ -30,7 +30,8 @@ func TestReleasedNamesRemain(t *testing.T) {
 				t.Fatalf("found only %d names in the release", len(before))
 			}
 			for _, name := range slices.Sorted(maps.Keys(before)) {
-				if !now[name] && !retired.MatchString(name) {
+				isRetired := slices.ContainsFunc(retired, func(r *regexp.Regexp) bool { return r.MatchString(name) })
+				if !now[name] && !isRetired {
 					t.Errorf("the release has %s, and the current program does not", name)
 				}
 			}
@@ -38,29 +39,13 @@ func TestReleasedNamesRemain(t *testing.T) {
 	}
 }
 
-// retired matches the names for which the changelog gives an upgrade step.
-var retired = regexp.MustCompile(strings.Join([]string{
-	`^weddings\.(strict|notify)$`,
-	`^api\.requireOwner$`,
-	`^\w+ /api/strict-report`,
-	`^wedsync event-types strict`,
-	`\.intent\.guest\b`,
-	`^wedsync event-types import --check$`,
-}, "|"))
+// retired matches the names for which the changelog gives an upgrade step from the latest release.
+var retired []*regexp.Regexp
 
-// TestReleasedConfigurationIsValid checks a file with every key that the latest release knows, after the upgrade steps.
+// TestReleasedConfigurationIsValid checks a file with every key that the latest release knows.
 func TestReleasedConfigurationIsValid(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile(filepath.Join(releasedSource, "cmd", "wedsync", "wedsync.example.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	upgraded := strings.NewReplacer("  strict: false", "  strict: true", "  notify: false", "  notify: true",
-		"  requireOwner: false", "  requireOwner: true").Replace(string(text))
-	file := filepath.Join(t.TempDir(), "wedsync.yaml")
-	if err := os.WriteFile(file, []byte(upgraded), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file := filepath.Join(releasedSource, "cmd", "wedsync", "wedsync.example.yaml")
 	if _, err := command("", nil, current, "config", "check", "--config", file); err != nil {
 		t.Error(err)
 	}
@@ -124,9 +109,8 @@ func servedNames(t *testing.T, program, _ string) map[string]bool {
 	t.Helper()
 	p := newPlace(t, "--clickhouse", "off")
 	ctx := within(t, 2*time.Minute)
-	p.begin(program)
-	p.ready(ctx)
-	metrics, err := p.api.Send(ctx, http.MethodGet, "/metrics", nil)
+	p.start(ctx, program)
+	metrics, err := p.API.Send(ctx, http.MethodGet, "/metrics", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,7 +119,7 @@ func servedNames(t *testing.T, program, _ string) map[string]bool {
 		all["the metric "+string(m[1])] = true
 	}
 	var doc openAPI
-	if err := p.api.Call(ctx, http.MethodGet, "/api/openapi.json", nil, &doc); err != nil {
+	if err := p.API.Call(ctx, http.MethodGet, "/api/openapi.json", nil, &doc); err != nil {
 		t.Fatal(err)
 	}
 	for path, operations := range doc.Paths {

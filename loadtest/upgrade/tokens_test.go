@@ -16,11 +16,11 @@ const (
 func (s *fixture) storeRenewedTokens(ctx context.Context) (refreshToken string) {
 	s.t.Helper()
 	venue, venueSecrets := s.sims.Tripleseat.AuthorizedIntegration(renewedVenue)
-	if err := s.api.Connect(ctx, venue, venueSecrets); err != nil {
+	if err := s.API.Connect(ctx, venue, venueSecrets); err != nil {
 		s.t.Fatal(err)
 	}
 	mailbox, mailboxSecrets := s.sims.Email.OAuthIntegration(renewedMailbox)
-	if err := s.api.Connect(ctx, mailbox, mailboxSecrets); err != nil {
+	if err := s.API.Connect(ctx, mailbox, mailboxSecrets); err != nil {
 		s.t.Fatal(err)
 	}
 	s.sendSample(ctx, renewedMailbox)

@@ -2,7 +2,6 @@ package upgrade_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -12,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -24,9 +22,8 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
-	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off", "--set", "reminders.enabled=true", "--set", "reminders.minWait=1s", "--set", "reminders.count=5")
-	s.begin(released)
-	s.ready(ctx)
+	s.AddFlags("--clickhouse", "off", "--set", "reminders.enabled=true", "--set", "reminders.minWait=1s", "--set", "reminders.count=5")
+	s.start(ctx, released)
 
 	s.call(ctx, http.MethodPost, "/api/channels/couple:updates:ines/publish",
 		`{"type":"timeline.updated","payload":{"weddingId":"quinta","coupleId":"ines","coupleName":"Inês & Rui","venue":"Quinta"}}`)
@@ -46,8 +43,7 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	s.stop(ctx)
 	mailed := len(s.linksTo("usher"))
 
-	s.begin(current)
-	s.ready(ctx)
+	s.start(ctx, current)
 	s.await(ctx, "/api/weddings/quinta/remarks", "Três andares", "on tour", "by phone")
 	s.checkResponses(ctx, before)
 	if page := s.fetch(ctx, http.DefaultClient, http.MethodGet, links["baker"], nil); !strings.Contains(page, "Quinta") {
@@ -82,25 +78,6 @@ func (s *fixture) invite(ctx context.Context, id string, start time.Time, partic
 		s.row(ctx, id, p, func(r messaging.Row) bool { return r.State == tracking.Delivered })
 	}
 	return links
-}
-
-// connectMailbox sends the events on a supplier's channel to their mailbox.
-func (s *fixture) connectMailbox(ctx context.Context, p string) {
-	s.t.Helper()
-	in, secrets := s.sims.Email.Integration(p)
-	var settings map[string]any
-	err := json.Unmarshal(in.Settings, &settings)
-	if err == nil {
-		settings["to"], in.Owner = p+"@suppliers.test", map[string]string{"supplierId": p}
-		in.Settings, _ = json.Marshal(settings) // cannot fail: it was just decoded
-		err = s.api.Connect(ctx, in, secrets)
-	}
-	if err == nil {
-		err = s.api.Map(ctx, event.Mapping{ID: p, Pattern: "supplier:dashboard:" + p, Targets: []event.Target{{Integration: p}}})
-	}
-	if err != nil {
-		s.t.Fatal(err)
-	}
 }
 
 var (
@@ -153,7 +130,7 @@ func (p *place) row(ctx context.Context, id, participant string, wanted func(mes
 	p.t.Helper()
 	testkit.Eventually(p.t, "the row of "+participant+" in "+id, func() (string, bool) {
 		var rows struct{ Items []messaging.Row }
-		err := p.api.Call(ctx, http.MethodGet, "/api/weddings/"+id+"/recipients", nil, &rows)
+		err := p.API.Call(ctx, http.MethodGet, "/api/weddings/"+id+"/recipients", nil, &rows)
 		return fmt.Sprintf("%+v, %v", rows, err), slices.ContainsFunc(rows.Items, func(r messaging.Row) bool { return r.ID == participant && wanted(r) })
 	})
 }
@@ -162,7 +139,7 @@ func (p *place) row(ctx context.Context, id, participant string, wanted func(mes
 func (p *place) await(ctx context.Context, path string, texts ...string) {
 	p.t.Helper()
 	testkit.Eventually(p.t, fmt.Sprintf("%s to contain %q", path, texts), func() (string, bool) {
-		body, err := p.api.Send(ctx, http.MethodGet, path, nil)
+		body, err := p.API.Send(ctx, http.MethodGet, path, nil)
 		return fmt.Sprintf("%s, %v", body, err), err == nil && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(string(body), text) })
 	})
 }
@@ -181,7 +158,7 @@ func (c *cluster) checkWeddings(ctx context.Context, round string) {
 			{http.MethodPost, "/recipients/chef/confirm", `{}`},
 		} {
 			testkit.Eventually(c.t, call[0]+" "+id+call[1], func() (error, bool) { // shards may still be moving
-				_, err := c.nodes[(i+n)%nodes].api.Send(ctx, call[0], "/api/weddings/"+id+call[1], []byte(call[2]))
+				_, err := c.nodes[(i+n)%nodes].API.Send(ctx, call[0], "/api/weddings/"+id+call[1], []byte(call[2]))
 				return err, err == nil
 			})
 		}
@@ -190,19 +167,5 @@ func (c *cluster) checkWeddings(ctx context.Context, round string) {
 			node.await(ctx, "/api/weddings?name=mei", id)
 			node.row(ctx, id, "chef", func(r messaging.Row) bool { return r.State == tracking.StateConfirmed })
 		}
-	}
-}
-
-// checkStrayEvents checks that the events which an upgraded node accepts change no wedding of a round, whichever release routes them.
-func (c *cluster) checkStrayEvents(ctx context.Context, round string, node *place) {
-	c.t.Helper()
-	for i := range nodes {
-		id := fmt.Sprint("after-", round, "-", i)
-		publish := "/api/channels/couple:updates:" + id + "/publish"
-		node.send(ctx,
-			request{http.MethodPost, publish, `{"type":"rsvp.received","payload":{"venue":"Guesthouse"}}`},
-			request{http.MethodPost, publish, `{"type":"guest_count.changed","payload":{"guestCount":77}}`},
-		)
-		node.await(ctx, "/api/weddings/"+id, `"guestCount":77`, `"place":"Teahouse"`)
 	}
 }

@@ -206,6 +206,9 @@ var ErrIgnored = errors.New("ignored")
 // EncodeError reports a missing or invalid payload field.
 type EncodeError struct{ Field, Reason string }
 
+// ReasonMissing is the Reason of an EncodeError for a field that has no value.
+const ReasonMissing = "is missing"
+
 func (e *EncodeError) Error() string { return fmt.Sprintf("payload field %q: %s", e.Field, e.Reason) }
 
 // VerifyError reports why a webhook failed verification. Code is one of the Code constants.

@@ -10,8 +10,9 @@ import (
 
 // RecordWriter is a connection that can write the current wedding.
 //
-// Its Encode runs when an event is routed, and must accept every event that can change the record, even one without a start. Its Call
-// sends that body as it is. That happens in tests and previews, and if there is no wedding that the integration's owner may see.
+// Its Encode runs when an event is routed, and must not refuse an event for lacking a value that its wedding may have; see
+// [MayComplete]. Its Call sends that body as it is, or returns an *EncodeError if it is incomplete. That happens in tests and previews, and
+// if there is no wedding that the integration's owner may see.
 type RecordWriter interface {
 	Connection
 	// Format describes the integration's records. It returns nil if the integration gets only events. It must be cheap.
@@ -19,6 +20,9 @@ type RecordWriter interface {
 	// CallFor builds the request that writes w. The delivery has the body from Encode.
 	CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error)
 }
+
+// MayComplete reports whether the attempts of an event's delivery can take the values that it lacks from a wedding.
+func MayComplete(ev *event.Event) bool { return ev.WeddingID != "" && !ev.Test }
 
 // FormatOf returns a connection's format, or nil if it gets only events. conn may be nil.
 func FormatOf(conn Connection) *record.Format {

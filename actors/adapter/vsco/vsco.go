@@ -145,16 +145,27 @@ func (c *vscoConn) Encode(ev *event.Event) (json.RawMessage, error) {
 		return nil, err
 	}
 	b := vscoBody{Event: entry, Stated: c.statedFields(p)}
-	if b.CoupleID, err = p.Need(payload.CoupleID); err != nil {
+	if b.CoupleID, err = p.Text(payload.CoupleID); err != nil {
 		return nil, err
 	}
-	if utf8.RuneCountInString(b.CoupleID) > vscoMaxMapping {
-		return nil, &contract.EncodeError{Field: payload.CoupleID, Reason: "is longer than the 64 characters that VSCO Workspace can look up"}
+	if err := checkCouple(b.CoupleID); err != nil && (b.CoupleID != "" || !contract.MayComplete(ev)) {
+		return nil, err
 	}
 	if ev.Test {
 		b.CoupleID = testClient
 	}
 	return payload.WriteJSON(b)
+}
+
+// checkCouple returns an *EncodeError unless an entry can be found by a couple's ID.
+func checkCouple(id string) error {
+	switch {
+	case id == "":
+		return &contract.EncodeError{Field: payload.CoupleID, Reason: contract.ReasonMissing}
+	case utf8.RuneCountInString(id) > vscoMaxMapping:
+		return &contract.EncodeError{Field: payload.CoupleID, Reason: "is longer than the 64 characters that VSCO Workspace can look up"}
+	}
+	return nil
 }
 
 // entryOf returns the entry that an event describes, and the event's payload.
@@ -227,8 +238,10 @@ func (c *vscoConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case stored.CoupleID == "":
+		return nil, checkCouple(stored.CoupleID)
 	case stored.Event.StartDate == "" && !strings.HasPrefix(stored.Event.Name, record.Cancelled.Mark()):
-		return nil, &contract.EncodeError{Field: payload.CeremonyTime, Reason: "is missing"}
+		return nil, &contract.EncodeError{Field: payload.CeremonyTime, Reason: contract.ReasonMissing}
 	case stored.CoupleID == testClient:
 		return c.postEntry(d, stored.Event, testClient, ""), nil
 	}
@@ -236,7 +249,7 @@ func (c *vscoConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 }
 
 func readStored(d *event.Delivery) (stored vscoBody, _ error) {
-	if err := json.Unmarshal(d.Body, &stored); err != nil || stored.CoupleID == "" {
+	if err := json.Unmarshal(d.Body, &stored); err != nil || stored.Event.Name == "" {
 		return stored, errors.New("the stored body is not a calendar entry; it was not written by this adapter")
 	}
 	return stored, nil

@@ -50,6 +50,13 @@ func (c *vscoConn) CallFor(d *event.Delivery, w *record.Wedding, _ time.Time) (*
 	if err != nil {
 		return nil, err
 	}
+	if stored.CoupleID = cmp.Or(stored.CoupleID, w.Couple); stored.CoupleID == "" {
+		return nil, fmt.Errorf("%w: the event names no couple, and its wedding is gone", contract.ErrUnsupported)
+	}
+	if err := checkCouple(stored.CoupleID); err != nil {
+		return nil, err
+	}
+	w.HasMessage = stored.Stated.Has(payload.Notes)
 	entry := vscoEvent{Name: namePrefix + stored.CoupleID}
 	if w.Status != record.Removed {
 		if entry, err = c.wholeEntry(&stored, w); err != nil {

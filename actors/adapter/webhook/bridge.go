@@ -71,7 +71,7 @@ type bridgeBody struct {
 func describeBridge(d contract.Description, example string, incoming map[string][]convert.Rule) contract.Description {
 	d.Receives = slices.Sorted(maps.Keys(incoming))
 	d.Samples = sample.Events(d.Sends...)
-	d.Settings = append(signedSettings(example), d.Settings...)
+	d.Settings = signedSettings(example)
 	d.Secrets = signedSecrets(true)
 	return d
 }
@@ -114,7 +114,7 @@ func (c *bridgeConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if couple := c.owner[payload.CoupleID]; ev.Test && couple != "" { // the sample must not overwrite the couple's record
 		p.SetText(payload.CoupleID, "test-"+couple)
 	}
-	data, err := translate(p, rules)
+	data, err := c.dialect.translate(ev, p, rules)
 	if err != nil {
 		return nil, err
 	}
@@ -132,12 +132,16 @@ func (c *bridgeConn) namesOtherSupplier(p payload.Object) bool {
 }
 
 // translate returns the fields of a payload under the vendor's names.
-func translate(p payload.Object, rules []convert.Rule) (payload.Object, error) {
+func (d *dialect) translate(ev *event.Event, p payload.Object, rules []convert.Rule) (payload.Object, error) {
 	data := make(payload.Object, len(rules))
 	for _, rule := range rules {
 		if !p.Has(rule.Ours) {
-			if rule.Required && !clears(p, rule.Ours) {
-				return nil, &contract.EncodeError{Field: rule.Ours, Reason: "is missing"}
+			switch cleared := clears(p, rule.Ours); {
+			case !rule.Required:
+			case !cleared && !d.weddingMayHave(ev, rule.Ours):
+				return nil, &contract.EncodeError{Field: rule.Ours, Reason: contract.ReasonMissing}
+			case cleared && rule.Ours != payload.CeremonyTime: // a cleared start shows in the status
+				data[rule.Theirs] = json.RawMessage(`null`)
 			}
 			continue
 		}
@@ -153,6 +157,39 @@ func translate(p payload.Object, rules []convert.Rule) (payload.Object, error) {
 	return data, nil
 }
 
+// weddingMayHave reports whether an attempt may find the value of a field that an event lacks.
+func (d *dialect) weddingMayHave(ev *event.Event, field string) bool {
+	if !contract.MayComplete(ev) || ev.Undated && field == payload.CeremonyTime {
+		return false
+	}
+	return field == payload.CoupleID || slices.ContainsFunc(d.format.Facts, func(name string) bool {
+		f, declared := fact.Named(name)
+		return declared && f.Field == field
+	})
+}
+
+// missing returns a payload field that a request of a type requires and lacks, or "".
+func (d *dialect) missing(eventType string, data payload.Object) string {
+	postponed := data.Scalar(d.words[payload.Status]) == string(record.Postponed)
+	for _, rule := range d.rules[eventType] {
+		mayLack := !rule.Required || postponed && rule.Ours == payload.CeremonyTime
+		if !mayLack && data[rule.Theirs] == nil {
+			return rule.Ours
+		}
+	}
+	return ""
+}
+
+// Call builds the request for an event's own values, which no wedding has completed.
+func (c *bridgeConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
+	if body, err := c.dialect.read(d.Body); err == nil && d.WeddingID != "" { // Encode has checked any other event
+		if field := c.dialect.missing(d.EventType, body.Data); field != "" {
+			return nil, &contract.EncodeError{Field: field, Reason: contract.ReasonMissing}
+		}
+	}
+	return c.signedConn.Call(d, now)
+}
+
 // CallFor implements contract.RecordWriter.
 func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error) {
 	calledOff := w.Status == record.Cancelled || w.Status == record.Removed
@@ -163,12 +200,19 @@ func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time
 	if err != nil || body.Data == nil {
 		return nil, fmt.Errorf("the stored body %.40q was not written by this adapter", d.Body)
 	}
+	if w.Couple != "" {
+		body.Data.Complete(c.dialect.words[payload.CoupleID], w.Couple)
+	}
 	c.dialect.setWedding(body.Data, w.Key)
 	c.dialect.setFacts(body.Data, w)
 	c.dialect.setStatus(body.Data, w.Status, w.Marked)
+	w.State, w.HasMessage = c.dialect.stateIn(body.Data), c.dialect.hasNotes(body.Data)
 	neverDated := w.Status == record.Planned && !body.Data.Has(c.dialect.words[payload.CeremonyTime])
 	if d.EventType == event.TypeWeddingDateChanged && neverDated && !w.Marked { // there is nothing to postpone
 		return nil, errSameStatus
+	}
+	if field := c.dialect.missing(d.EventType, body.Data); field != "" {
+		return nil, fmt.Errorf("%w: the wedding has no %s yet, or the mappings hold it back", contract.ErrUnsupported, field)
 	}
 
 	sent := *d
@@ -179,7 +223,7 @@ func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time
 	if sent.Body, err = c.dialect.write(body); err != nil {
 		return nil, err
 	}
-	return c.Call(&sent, now)
+	return c.signedConn.Call(&sent, now)
 }
 
 // addStatedFacts adds the facts of a payload that its type has no rule for, so that a preview shows them too.
@@ -194,10 +238,10 @@ func (d *dialect) addStatedFacts(data, p payload.Object) {
 	}
 }
 
-// setWedding states the wedding's ID, if the dialect has a field for it.
+// setWedding states the wedding's ID, if there is one.
 func (d *dialect) setWedding(data payload.Object, id string) {
-	if field, ok := d.words[fieldWedding]; ok && id != "" {
-		data.SetText(field, id)
+	if id != "" {
+		data.SetText(d.words[fieldWedding], id)
 	}
 }
 
@@ -219,6 +263,23 @@ func (d *dialect) setFacts(data payload.Object, w *record.Wedding) {
 	}
 }
 
+// stateIn returns the fields that describe the wedding, in a fixed order. The notes and the previous values belong to the event.
+func (d *dialect) stateIn(data payload.Object) (state []byte) {
+	ofEvent := []string{d.words[payload.Notes], d.words[payload.PreviousCeremonyTime], d.words[payload.PreviousGuestCount]}
+	for _, field := range slices.Sorted(maps.Keys(data)) {
+		if !slices.Contains(ofEvent, field) {
+			state = append(append(state, field...), data[field]...)
+		}
+	}
+	return state
+}
+
+// hasNotes reports whether the notes have more than a status's mark.
+func (d *dialect) hasNotes(data payload.Object) bool {
+	field := d.words[payload.Notes]
+	return record.Planned.Marked(cmp.Or(data.Scalar(field), string(data.Raw(field)))) != ""
+}
+
 // clearedValue returns the value that erases a fact, because a system keeps a field that is left out.
 func clearedValue(f *fact.Declaration) json.RawMessage {
 	switch {
@@ -233,9 +294,7 @@ func clearedValue(f *fact.Declaration) json.RawMessage {
 // setStatus states the status, and puts its mark before the notes, where it shows even if the bridge knows no status.
 // wasMarked says that the record may have an earlier mark, which empty notes then remove.
 func (d *dialect) setStatus(data payload.Object, status record.Status, wasMarked bool) {
-	if field, ok := d.words[payload.Status]; ok {
-		data.SetText(field, string(status))
-	}
+	data.SetText(d.words[payload.Status], string(status))
 	field := d.words[payload.Notes]
 	notes := cmp.Or(data.Scalar(field), string(data.Raw(field)))
 	switch marked := status.Marked(notes); {
@@ -244,4 +303,13 @@ func (d *dialect) setStatus(data payload.Object, status record.Status, wasMarked
 	case marked == "" || marked != strings.TrimSpace(notes):
 		data.SetText(field, marked)
 	}
+}
+
+// readCoupleID reads a couple's ID from a webhook. A wedding without a couple is sent with its explicit name in that place.
+func readCoupleID(raw json.RawMessage) (any, string) {
+	text, _ := payload.Scalar(raw)
+	if name := event.ParseWeddingName(text); name.Kind == event.WeddingID && event.ValidSegment(name.ID) {
+		return text, ""
+	}
+	return convert.ID(raw)
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/record"
 )
 
+var bridges = []string{"studiocloud", "irisworks", "shootq", "venuemaster", "partyrental", "eventplanning"}
+
 // written returns the body that an event causes while the wedding is w, or "skipped".
 func written(t *testing.T, conn contract.Connection, eventType, payload string, w record.Wedding) string {
 	t.Helper()
@@ -33,11 +35,8 @@ func TestBridgesCarryEveryFactOfTheirFormat(t *testing.T) {
 		"couple": "Zoë & Kai", "start": "2031-06-14", "end": "2031-06-15", "place": "Old Mill", "room": "Loft", "address": "1 Mill Lane",
 		"guestCount": "77", "setupTime": "2031-06-13", "layout": "Rows", "schedule": `[{"title":"Cake"}]`, "status": "[Cancelled]",
 	}
-	all := []contract.Connection{adaptertest.ConnectWith(t, "shootq", map[string]any{"fields": "all"})}
-	for _, vendor := range []string{"studiocloud", "irisworks", "shootq", "venuemaster", "partyrental", "eventplanning"} {
-		all = append(all, adaptertest.Connected(t, vendor))
-	}
-	for _, conn := range all {
+	for _, vendor := range bridges {
+		conn := adaptertest.Connected(t, vendor)
 		body := written(t, conn, "timeline.updated", `{"coupleId":"c1","ceremonyTime":"2030-01-01"}`, record.Wedding{Status: record.Cancelled, Values: values})
 		for _, name := range contract.FormatOf(conn).Facts {
 			adaptertest.Has(t, body, values[name], "!2030", `!"":`)
@@ -47,15 +46,21 @@ func TestBridgesCarryEveryFactOfTheirFormat(t *testing.T) {
 
 func TestBridgesIdentifyAWeddingByItsRecordKey(t *testing.T) {
 	t.Parallel()
-	all := []contract.Connection{adaptertest.ConnectWith(t, "shootq", map[string]any{"fields": "all"})}
-	for _, vendor := range []string{"venuemaster", "partyrental", "eventplanning"} {
-		all = append(all, adaptertest.Connected(t, vendor))
-	}
-	for _, conn := range all {
+	for _, vendor := range bridges {
+		conn := adaptertest.Connected(t, vendor)
 		for _, key := range []string{"8", "wedding:8"} {
 			w := record.Wedding{ID: "8", Key: key, Status: record.Planned}
 			adaptertest.Has(t, written(t, conn, "timeline.updated", `{"coupleId":"5","ceremonyTime":"2030-01-01"}`, w), `"`+key+`"`)
 		}
+	}
+}
+
+func TestTheRetiredFieldsSettingHasNoEffect(t *testing.T) {
+	t.Parallel()
+	w := record.Wedding{Key: "civil", Status: record.Cancelled, Values: map[string]string{"room": "Loft"}}
+	for _, fields := range []string{"basic", "all"} {
+		conn := adaptertest.ConnectWith(t, "studiocloud", map[string]any{"fields": fields})
+		adaptertest.Has(t, written(t, conn, "wedding.cancelled", `{"coupleId":"c1"}`, w), `"wedding_id":"civil"`, `"status":"cancelled"`, "Loft")
 	}
 }
 

@@ -19,7 +19,8 @@ func TestStudioCloudBody(t *testing.T) {
 	conn := adaptertest.Connected(t, "studiocloud")
 	ev := adaptertest.SampleOf(t, "studiocloud", event.TypeTimelineUpdated)
 	body := adaptertest.Encoded(t, conn, ev)
-	if got := slices.Sorted(maps.Keys(body)); !slices.Equal(got, []string{"client_id", "location", "shoot_date", "special_requests", "timeline"}) {
+	want := []string{"client_id", "client_name", "location", "shoot_date", "special_requests", "status", "timeline", "wedding_id"}
+	if got := slices.Sorted(maps.Keys(body)); !slices.Equal(got, want) {
 		t.Errorf("fields %v", got)
 	}
 	if body["shoot_date"] != "2026-06-20T16:00:00+02:00" {

@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"encoding/json"
-	"maps"
 	"strconv"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -23,17 +22,10 @@ func init() {
 
 var _ contract.ProfileKeeper = (*photoConn)(nil)
 
-// Values of the fields setting. More fields must be asked for, because a bridge may reject those that it does not know.
-const (
-	fieldsBasic = "basic"
-	fieldsAll   = "all"
-)
-
 // newPhotoCRM returns the adapter for a photography CRM that has no suitable API. It sends generic signed webhooks to a
 // service that the studio runs in front of its account.
 func newPhotoCRM(vendor, name, color, documented string) contract.Adapter {
-	incoming := photoRules()
-	dialects := map[string]*dialect{fieldsBasic: basicPhotoDialect(), fieldsAll: fullPhotoDialect()}
+	outgoing, incoming := photoDialect(), photoRules()
 	description := describeBridge(contract.Description{
 		Vendor:     vendor,
 		Name:       name,
@@ -44,15 +36,12 @@ func newPhotoCRM(vendor, name, color, documented string) contract.Adapter {
 			event.TypeTimelineUpdated, event.TypeWeddingDateChanged, event.TypeBookingConfirmed, event.TypeClientMessage,
 			event.TypeWeddingCancelled, event.TypeBookingCancelled,
 		},
-		Settings: []contract.Field{{
-			Name: "fields", Label: "Fields", Default: fieldsBasic,
-			Help: "basic, or all to also send the couple's name, the end, the room, the address, the status and the wedding's ID",
-		}},
 		Profiles: true,
 	}, "https://studio.example.com/webhooks/wedding", incoming)
-	return &settings.Vendor{Description: description, Read: func(f *settings.Form, in *event.Integration) contract.Connection {
-		return &photoConn{connectBridge(f, in, dialects[f.OneOf("fields", fieldsBasic, fieldsAll)], incoming)}
-	}}
+	read := func(f *settings.Form, in *event.Integration) contract.Connection {
+		return &photoConn{connectBridge(f, in, outgoing, incoming)}
+	}
+	return &settings.Vendor{Description: description, Retired: []string{"fields"}, Read: read}
 }
 
 // photoConn is a bridgeConn that also encodes profiles.
@@ -84,10 +73,12 @@ func (c *photoConn) Classify(d *event.Delivery, a *event.Answer) contract.Verdic
 	return v
 }
 
-func basicPhotoDialect() *dialect {
+func photoDialect() *dialect {
 	w := words{
 		payload.CoupleID: "client_id", payload.CeremonyTime: "shoot_date", payload.Venue: "location", payload.Schedule: "timeline",
 		payload.Notes: "special_requests", payload.Text: "special_requests",
+		payload.CoupleName: "client_name", payload.EndTime: "shoot_end", payload.Room: "room", fieldAddress: "address", payload.Status: "status",
+		fieldWedding: "wedding_id",
 	}
 	client, notes := w.need(payload.CoupleID, convert.Text), w.rule(payload.Notes, convert.Any)
 	with := func(start, requests convert.Rule) []convert.Rule {
@@ -105,20 +96,13 @@ func basicPhotoDialect() *dialect {
 			event.TypeBookingCancelled:   {client, notes},
 		},
 		statusTypes: []string{event.TypeWeddingCancelled, event.TypeBookingCancelled},
-		format:      &record.Format{OneURL: true, Concurrent: true, DropsRepeats: true, Facts: []string{record.FactStart, record.FactPlace, record.FactSchedule, record.FactStatus}},
-		write:       writePhotoBody,
-		read:        readPhotoBody,
+		format: &record.Format{OneURL: true, Concurrent: true, DropsRepeats: true, Facts: []string{
+			record.FactCouple, record.FactStart, record.FactEnd, record.FactPlace, record.FactRoom, record.FactAddress,
+			record.FactSchedule, record.FactStatus,
+		}},
+		write: writePhotoBody,
+		read:  readPhotoBody,
 	}
-}
-
-func fullPhotoDialect() *dialect {
-	d := basicPhotoDialect()
-	maps.Copy(d.words, words{
-		payload.CoupleName: "client_name", payload.EndTime: "shoot_end", payload.Room: "room", fieldAddress: "address", payload.Status: "status",
-		fieldWedding: "wedding_id",
-	})
-	d.format.Facts = append(d.format.Facts, record.FactCouple, record.FactEnd, record.FactRoom, record.FactAddress)
-	return d
 }
 
 // wholeText accepts a scalar of any length.
@@ -155,7 +139,7 @@ func readPhotoBody(raw json.RawMessage) (*bridgeBody, error) {
 // photoRules returns the rules for decoding a studio's booking webhooks, by event type.
 func photoRules() map[string][]convert.Rule {
 	booking := []convert.Rule{
-		{Theirs: "client_id", Ours: payload.CoupleID, Read: convert.ID, Required: true},
+		{Theirs: "client_id", Ours: payload.CoupleID, Read: readCoupleID, Required: true},
 		{Theirs: "wedding_id", Ours: fieldWedding, Read: convert.Text},
 		{Theirs: "booking_id", Ours: "bookingId", Read: convert.ID, Required: true},
 		{Theirs: "shoot_date", Ours: payload.CeremonyTime, Read: convert.Time},

@@ -111,7 +111,7 @@ func venueOut(w words) map[string][]convert.Rule {
 // venueIn returns the rules for incoming webhooks, by event type.
 func venueIn(w words) map[string][]convert.Rule {
 	with := func(more ...convert.Rule) []convert.Rule {
-		return append(more, w.need(payload.VenueID, convert.ID), w.rule(payload.CoupleID, convert.ID), w.rule(payload.Venue, convert.Text),
+		return append(more, w.need(payload.VenueID, convert.ID), w.rule(payload.CoupleID, readCoupleID), w.rule(payload.Venue, convert.Text),
 			w.rule(fieldWedding, convert.Text), w.rule(payload.Room, convert.Text), w.rule(payload.Reason, convert.Text), w.rule(payload.Notes, convert.Text))
 	}
 	return map[string][]convert.Rule{

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // Excuses are the quiet hours and the pauses that have delayed the deliveries of one integration. The zero value has none.
@@ -61,7 +61,7 @@ func (e *Excuses) HoldQuiet(d *event.Delivery, now time.Time) time.Time {
 // Record returns a record for a delivery, whose latency excludes the excused delays.
 func (e *Excuses) Record(d *event.Delivery, now time.Time) *event.DeliveryRecord {
 	r := event.RecordOf(d)
-	if q := e.hours(d); q != nil && d.Due().Before(q.ended) && q.Outside(e.unpausedSince(d, now), q.ended) <= analytics.LatencyLimit {
+	if q := e.hours(d); q != nil && d.Due().Before(q.ended) && q.Outside(e.unpausedSince(d, now), q.ended) <= model.LatencyLimit {
 		r.NotBefore = q.ended
 	}
 	r.PausedUntil = e.pausedUntil(r.AcceptedAt, r.CountsFrom(), now)
@@ -109,7 +109,7 @@ func (e *Excuses) pausedUntil(accepted, due, now time.Time) (latest time.Time) {
 			continue
 		}
 		until, pause := of.Resumed, e.pauses[of.ID]
-		if min(pause.began.Sub(due), pause.began.Sub(pause.previousEnd)) > analytics.LatencyLimit {
+		if min(pause.began.Sub(due), pause.began.Sub(pause.previousEnd)) > model.LatencyLimit {
 			until = pause.previousEnd
 		} else if of.Paused.Wanted() {
 			until = now.UTC()

@@ -1,6 +1,8 @@
 package expression
 
 import (
+	"slices"
+
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
 )
@@ -18,6 +20,13 @@ func Reads(source, variable string) (fields []string, whole bool) {
 		return nil, false
 	}
 	return finder.fields, finder.uses > len(finder.fields)
+}
+
+// ReadsMissing reports whether the expression names a field of the payload that the event in values does not have.
+func (e *Expression) ReadsMissing(values Values) bool {
+	payload, _ := values["payload"].(map[string]any)
+	fields, _ := Reads(e.source, "payload")
+	return slices.ContainsFunc(fields, func(name string) bool { return payload[name] == nil })
 }
 
 // fieldFinder counts the uses of a variable, and collects those that name a field.

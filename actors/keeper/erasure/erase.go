@@ -67,8 +67,18 @@ type Erase struct {
 }
 
 // Erase removes the selected data, in passes until none is left, and returns the counts of removed and remaining items.
-// The stored weddings go last, because they link a couple's IDs.
+// The stored weddings go last, because they link a couple's IDs. Those that remain then send the changes that the erased deliveries had.
 func (s *Service) Erase(ctx context.Context, what Erase) (removed, left eraser.Erased, err error) {
+	lost := s.newLosses()
+	removed, left, err = s.erase(ctx, what, lost)
+	if what.Only || len(lost.byKey) == 0 {
+		return removed, left, err
+	}
+	// This also follows a failure, because a repeat would no longer find the deliveries that are gone.
+	return removed, left, cmp.Or(err, lost.report(context.WithoutCancel(ctx)))
+}
+
+func (s *Service) erase(ctx context.Context, what Erase, lost *losses) (removed, left eraser.Erased, err error) {
 	subject := what.Subject
 	if subject == nil {
 		if subject, err = s.Privacy.Subject(ctx, what.Agency, what.Wedding, what.Person, what.Country); err != nil {
@@ -80,7 +90,7 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left eraser.E
 			return removed, left, err
 		}
 	}
-	all, err := s.prepare(ctx, subject)
+	all, err := s.prepare(ctx, subject, lost)
 	if err != nil {
 		return removed, left, err
 	}
@@ -88,7 +98,8 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left eraser.E
 		selection.Found = export(subject, what.Found)
 		left, err = s.Journal.Eraser.Erase(ctx, selection, true)
 	} else {
-		removed, left, err = s.eraseLog(ctx, all, selection, what.Wedding)
+		removed, left, err = s.eraseLog(ctx, all, selection, what.Wedding, lost)
+		s.announceFinished(ctx, all[0])
 	}
 	if err == nil && !what.Only && all[0].who.Wedding == "" {
 		err = s.Suppressions.Erase(ctx, all[0].who)
@@ -105,7 +116,7 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left eraser.E
 	if err != nil || what.Only || what.Wedding == "" {
 		return removed, left, err
 	}
-	lateRemoved, lateLeft, err := s.eraseLateNotices(ctx, subject, all, what)
+	lateRemoved, lateLeft, err := s.eraseLateNotices(ctx, subject, all, what, lost)
 	removed.Add(lateRemoved)
 	left.Add(lateLeft)
 	return removed, left, err
@@ -115,7 +126,7 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left eraser.E
 type erasures []erasure
 
 // prepare finds the subject's events.
-func (s *Service) prepare(ctx context.Context, subject *privacy.Subject) (all erasures, err error) {
+func (s *Service) prepare(ctx context.Context, subject *privacy.Subject, lost *losses) (all erasures, err error) {
 	before := s.Now()
 	for _, who := range subject.All {
 		r := eraseRequest{Wedding: cmp.Or(who.Wedding, noWedding), Kind: who.Kind, Keys: subject.Keys, Person: who.Person, Agency: who.Agency, Before: before}
@@ -131,13 +142,16 @@ func (s *Service) prepare(ctx context.Context, subject *privacy.Subject) (all er
 				e.Events = append(e.Events, ev.Seq)
 				e.seqs[ev.Seq], e.ids[eventKey(ev.Channel, ev.ID)] = true, true
 				e.hasNotices = e.hasNotices || isNotice(ev)
+				lost.noteEvent(ev)
 			}
 		}
 	})
 	return all, err
 }
 
-func (s *Service) eraseLog(ctx context.Context, all erasures, selection eraser.Selection, wedding string) (removed, left eraser.Erased, err error) {
+func (s *Service) eraseLog(
+	ctx context.Context, all erasures, selection eraser.Selection, wedding string, lost *losses,
+) (removed, left eraser.Erased, err error) {
 	for _, e := range all {
 		s.Erased.add(e)
 		if err := s.announce(ctx, e); err != nil {
@@ -145,7 +159,7 @@ func (s *Service) eraseLog(ctx context.Context, all erasures, selection eraser.S
 		}
 	}
 	for range erasePasses {
-		gone, err := s.erasePass(ctx, selection)
+		gone, err := s.erasePass(ctx, selection, lost)
 		removed.Add(gone)
 		if err != nil {
 			return removed, left, err
@@ -160,19 +174,21 @@ func (s *Service) eraseLog(ctx context.Context, all erasures, selection eraser.S
 
 // erasePass erases the selected data from the log. It records each pending delivery as withdrawn before it is removed,
 // because analytics would otherwise wait for its result.
-func (s *Service) erasePass(ctx context.Context, selection eraser.Selection) (eraser.Erased, error) {
+func (s *Service) erasePass(ctx context.Context, selection eraser.Selection, lost *losses) (eraser.Erased, error) {
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	if selection.Record == nil { // otherwise the pending records are erased too
-		selection.Found = func(kind string, data []byte) {
-			var d event.Delivery
-			if kind != "deliveries" || event.Decode(data, &d) != nil {
-				return
-			}
-			r := &event.DeliveryRecord{ID: d.ID, Replay: d.Replay, Withdrawn: true}
-			if err := s.Journal.Record(ctx, r.MessageID(), &event.Record{V: event.Version, Node: s.Node, Delivery: r}); err != nil {
-				abort(err)
-			}
+	selection.Found = func(kind string, data []byte) {
+		var d event.Delivery
+		if kind != "deliveries" || event.Decode(data, &d) != nil {
+			return
+		}
+		lost.noteDelivery(&d)
+		if selection.Record != nil { // the pending records are erased too
+			return
+		}
+		r := &event.DeliveryRecord{ID: d.ID, Replay: d.Replay, Withdrawn: true}
+		if err := s.Journal.Record(ctx, r.MessageID(), &event.Record{V: event.Version, Node: s.Node, Delivery: r}); err != nil {
+			abort(err)
 		}
 	}
 	gone, err := s.Journal.Eraser.Erase(ctx, selection, false)

@@ -18,8 +18,9 @@ import (
 
 // List holds the erasures that this node knows of. The zero value is empty. Its methods may be called concurrently.
 type List struct {
-	mu     sync.Mutex // serializes updates of erased
-	erased atomic.Pointer[[]erasure]
+	mu       sync.Mutex // serializes updates of erased
+	erased   atomic.Pointer[[]erasure]
+	finished atomic.Uint64
 }
 
 // add makes this node skip the subject's earlier deliveries and record them anonymously.
@@ -31,6 +32,10 @@ func (l *List) add(e erasure) {
 	})
 	l.erased.Store(new(append(others, e)))
 }
+
+// Version grows whenever an erasure has cleared the log, so that a caller knows when to check its deliveries in memory.
+// Skipping them earlier would remove them from the log before the erasure has counted them.
+func (l *List) Version() uint64 { return l.finished.Load() }
 
 // Has reports whether a delivery belongs to a couple or person who was erased after its event was accepted.
 func (l *List) Has(d *event.Delivery) bool {
@@ -83,6 +88,8 @@ type eraseRequest struct {
 	Agency  string       `json:"agency,omitempty"`
 	Before  time.Time    `json:"before"`
 	Events  []uint64     `json:"events,omitempty"` // sequence numbers of the subject's events
+
+	Finished bool `json:"finished,omitempty"` // the erasure was announced before, and has now cleared the log
 }
 
 // noWedding is never a valid ID. Nodes of the first release would match "" to all events without a wedding.
@@ -117,8 +124,19 @@ func (s *Service) announce(ctx context.Context, e erasure) error {
 	return errors.Join(errs...)
 }
 
+// announceFinished makes all nodes skip the erased deliveries in memory now. A node that misses it skips each when its turn comes.
+func (s *Service) announceFinished(ctx context.Context, e erasure) {
+	s.Erased.finished.Add(1)
+	e.Finished = true
+	_ = s.announce(ctx, e)
+}
+
 // Serve handles another node's announcement of an erasure.
 func (s *Service) Serve(_ context.Context, r eraseRequest) (any, error) {
+	if r.Finished {
+		s.Erased.finished.Add(1)
+		return nil, nil
+	}
 	who, err := r.subject()
 	if err == nil {
 		s.Erased.add(s.erasureOf(r, who))

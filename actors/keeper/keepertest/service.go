@@ -50,8 +50,8 @@ func ServiceWithOneWedding(t *testing.T, now *time.Time, agency string, change .
 	if err := errors.Join(err, err1, err2, log.Weddings().SaveEntry(ctx, w.ID, entry)); err != nil {
 		t.Fatal(err)
 	}
-	common := &deps.Common{Journal: log, Registry: reg, Router: &routing.Router{Registry: reg}, Now: func() time.Time { return *now }}
-	s := &keeper.Service{Common: common, Index: index.New(common)}
+	common := &deps.Common{Journal: log.Log, Registry: reg, Router: &routing.Router{Registry: reg}, Now: func() time.Time { return *now }}
+	s := &keeper.Service{Common: common, Store: keeper.NewStore(log.Log), Index: index.New(common)}
 	var following sync.WaitGroup
 	following.Go(func() { _ = s.Index.Follow(ctx) }) // it ends with the test
 	t.Cleanup(following.Wait)

@@ -40,7 +40,6 @@ func relatedAmong(ctx context.Context, weddings candidates, id string) (ids, key
 		if err != nil {
 			w = &wedding.Wedding{ID: key}
 		}
-		w.StoredAs(key)
 		linked = append(linked, &wedding.Wedding{ID: w.ID, Aliases: w.Aliases, AliasOf: w.AliasOf, Stored: w.Stored, Kinds: w.Kinds})
 		return nil
 	})

@@ -12,7 +12,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -90,7 +89,7 @@ func (who *Subject) tombstoneNames() (names []string) {
 // Tombstones returns the recent erasures.
 func (s *Service) Tombstones(ctx context.Context) (Tombstones, error) {
 	stored, err := s.ConfigBucket().Get(ctx, tombstonesKey)
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+	if err != nil && !errors.Is(err, stream.ErrNotFound) {
 		return nil, err
 	}
 	return s.decodeTombstones(stored), nil
@@ -119,7 +118,7 @@ func (s *Service) AddTombstones(ctx context.Context, who *Subject) error {
 		slices.SortStableFunc(all, func(a, b tombstone) int { return a.At.Compare(b.At) })
 		return event.Encode(all[max(0, len(all)-maxTombstones):])
 	})
-	if errors.Is(err, journal.ErrFull) { // a full store must not stop an erasure
+	if errors.Is(err, stream.ErrFull) { // a full store must not stop an erasure
 		s.Log.Error().Err(err).Msg("there is no room to note an erasure, so an older row of the outbox can bring the data back")
 		return nil
 	}

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // fullFor is how long the health of an integration mentions a refused write. The write is retried sooner.
@@ -19,7 +19,7 @@ type fullLog struct {
 
 // NoteFull remembers an error if it means that the log has no room for an integration's results.
 func (s *Store) NoteFull(integration string, err error) {
-	if errors.Is(err, journal.ErrFull) {
+	if errors.Is(err, stream.ErrFull) {
 		s.full.Store(integration, fullLog{err.Error(), s.Now()})
 	}
 }

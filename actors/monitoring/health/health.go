@@ -29,9 +29,8 @@ type Shards interface {
 // Service reports the health of integrations on all nodes. Its methods may be called concurrently.
 type Service struct {
 	*Store
-	// WasRestored reports whether deliveries can be waiting for a review. It must be set before the first use.
-	WasRestored func(context.Context) bool
 
+	wasRestored func(context.Context) bool
 	review      reviewCache
 	actors      Actors
 	shards      Shards
@@ -41,10 +40,11 @@ type Service struct {
 	unsent      UnsentTracker
 }
 
-// New returns a Service.
-func New(common *deps.Common, actors Actors, shards Shards, breakers *circuits.Service) *Service {
+// New returns a Service. wasRestored reports whether deliveries can be waiting for a review.
+func New(common *deps.Common, actors Actors, shards Shards, breakers *circuits.Service, wasRestored func(context.Context) bool) *Service {
 	return &Service{
 		Store:       &Store{Common: common},
+		wasRestored: wasRestored,
 		actors:      actors,
 		shards:      shards,
 		circuits:    breakers,

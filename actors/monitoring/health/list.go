@@ -9,7 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // vendorSample is the number of each vendor's integrations that NotableHealths always includes.
@@ -133,20 +133,20 @@ func (s *Service) unreportedHealth(in *event.Integration, silent map[string]bool
 
 // Late counts the pending deliveries on all nodes that have already missed the latency objective. It groups them
 // overall or by vendor, category or integration. For any other dimension the result is empty.
-func (s *Service) Late(ctx context.Context, by analytics.Dimension) map[string]uint64 {
+func (s *Service) Late(ctx context.Context, by model.Dimension) map[string]uint64 {
 	late := map[string]uint64{}
 	for id, h := range s.survey(ctx, healthsRequest{Notable: true}).live {
 		if h.Late == 0 {
 			continue
 		}
 		switch by {
-		case analytics.ByOverall:
+		case model.ByOverall:
 			late[""] += h.Late
-		case analytics.ByVendor:
+		case model.ByVendor:
 			late[h.Vendor] += h.Late
-		case analytics.ByIntegration:
+		case model.ByIntegration:
 			late[id] += h.Late
-		case analytics.ByCategory:
+		case model.ByCategory:
 			if entry, ok := s.Registry.Lookup(id); ok {
 				late[string(entry.Integration.Category)] += h.Late
 			}

@@ -16,7 +16,7 @@ type reviewCache struct {
 // Unreviewed returns, by integration, the IDs of the deliveries that wait for their weddings' reviews after a restore. If the log fails,
 // the result may be outdated. The caller must not modify it.
 func (s *Service) Unreviewed(ctx context.Context) map[string]map[string]bool {
-	if !s.WasRestored(ctx) {
+	if !s.wasRestored(ctx) {
 		return nil
 	}
 	c, queue := &s.review, s.Journal.Work.ReviewQueue()

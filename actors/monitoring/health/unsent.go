@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 )
 
 // Some deliveries fail before any attempt, such as those that cannot be encoded. Routing dead-letters them on any node and
@@ -21,10 +21,10 @@ const (
 	newest = 1000            // the number of dead letters that one update reads at most
 )
 
-// DeadLetterLog lists dead letters. [*journal.Journal] implements it.
+// DeadLetterLog lists dead letters. *journal.Journal implements it.
 type DeadLetterLog interface {
 	NewestDead(ctx context.Context) (uint64, error)
-	DeadLetters(ctx context.Context, q journal.DeadQuery) ([]journal.StoredDeadLetter, error)
+	DeadLetters(ctx context.Context, q workqueue.DeadQuery) ([]workqueue.StoredDeadLetter, error)
 }
 
 // UnsentTracker remembers the recent failures. The zero UnsentTracker is ready for use, and it is safe for concurrent use.
@@ -61,9 +61,9 @@ func (t *UnsentTracker) Update(ctx context.Context, log DeadLetterLog, now time.
 	t.mu.Lock()
 	after := max(t.read, last-min(last, newest))
 	t.mu.Unlock()
-	var letters []journal.StoredDeadLetter
+	var letters []workqueue.StoredDeadLetter
 	if after < last {
-		letters, err = log.DeadLetters(ctx, journal.DeadQuery{After: after, Limit: newest})
+		letters, err = log.DeadLetters(ctx, workqueue.DeadQuery{After: after, Limit: newest})
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()

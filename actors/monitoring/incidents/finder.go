@@ -18,14 +18,14 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/clock"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/progress"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // The dependencies of a Finder. Implementations must be safe for concurrent use.
 type (
-	// Log lists the core nodes and the work queue. [*journal.Journal] implements it.
+	// Log lists the core nodes and the work queue. *journal.Journal implements it.
 	Log interface {
 		CoreNodes(ctx context.Context) ([]nodehealth.CoreNode, error)
 		Waiting(ctx context.Context, after uint64, limit int) ([]event.QueueEntry, error)
@@ -112,7 +112,7 @@ func (x *Finder) All(ctx context.Context, burning []alerts.Burning) []alerts.Inc
 func (x *Finder) System(ctx context.Context) ([]alerts.Incident, error) {
 	f := alerts.Facts{Now: x.cfg.Now()}
 	if answers := x.system(ctx, &f); !answers && f.Lost == nil {
-		return nil, journal.ErrUnavailable
+		return nil, stream.ErrUnavailable
 	}
 	return alerts.Incidents(f), nil
 }

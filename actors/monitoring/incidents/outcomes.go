@@ -9,23 +9,23 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/analytics/model"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 )
 
-// DeadLetters lists dead letters. [*journal.Journal] implements it.
+// DeadLetters lists dead letters. *journal.Journal implements it.
 type DeadLetters interface {
 	NewestDead(ctx context.Context) (uint64, error)
-	DeadLetters(ctx context.Context, q journal.DeadQuery) ([]journal.StoredDeadLetter, error)
+	DeadLetters(ctx context.Context, q workqueue.DeadQuery) ([]workqueue.StoredDeadLetter, error)
 }
 
 // Nodes reports on the integrations of all nodes. *actors.System implements it, and documents the methods.
 type Nodes interface {
 	HealthsOf(ctx context.Context, ids []string) []event.Health
 	Live(ctx context.Context, q live.Query) (sum live.Report, silent []string)
-	Late(ctx context.Context, by analytics.Dimension) map[string]uint64
+	Late(ctx context.Context, by model.Dimension) map[string]uint64
 }
 
 // Outcomes finds the deliveries that have failed or were late.
@@ -37,14 +37,14 @@ type Outcomes struct {
 
 // Recent is alerts.Config.Recent. It leaves out the integrations whose deliveries were all in time.
 func (o Outcomes) Recent(ctx context.Context, window time.Duration) (all []alerts.Outcome) {
-	report, _ := o.Nodes.Live(ctx, live.Query{By: analytics.ByIntegration, Last: int(window / time.Minute)})
-	tallies := map[string]analytics.Tally{}
+	report, _ := o.Nodes.Live(ctx, live.Query{By: model.ByIntegration, Last: int(window / time.Minute)})
+	tallies := map[string]model.Tally{}
 	for _, row := range report.Rows {
-		if t := row.Minutes[0].Outcomes(); t.Bad(analytics.ForLatency) > 0 {
+		if t := row.Minutes[0].Outcomes(); t.Bad(model.ForLatency) > 0 {
 			tallies[row.Key] = t
 		}
 	}
-	for id, late := range o.Nodes.Late(ctx, analytics.ByIntegration) {
+	for id, late := range o.Nodes.Late(ctx, model.ByIntegration) {
 		t := tallies[id]
 		t.Waiting = late
 		tallies[id] = t
@@ -83,7 +83,7 @@ func (o Outcomes) Shortfall(ctx context.Context, vendor string, integrations []s
 		affected = func(d *event.Delivery) bool { return d.Integration == integrations[0] }
 	}
 	for {
-		letters, err := o.Dead.DeadLetters(ctx, journal.DeadQuery{After: mark, Limit: waitingPage})
+		letters, err := o.Dead.DeadLetters(ctx, workqueue.DeadQuery{After: mark, Limit: waitingPage})
 		if err != nil || len(letters) == 0 {
 			return s, err
 		}

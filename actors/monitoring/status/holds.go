@@ -64,7 +64,7 @@ func (s *Service) askAbout(ctx context.Context, id string, deliveries []*Progres
 		switch next, inMemory := a.Deliveries[p.ID]; {
 		case inMemory:
 			p.Reason, p.NextAttempt, p.Hold = a.Reason, next, a.Holds[p.ID]
-			p.Calling = a.Holds != nil && p.Hold == nil // an older node reports no holds
+			p.Calling = p.Hold == nil
 		case scheduled.Count > 0 && a.Parked == nil:
 			p.NextAttempt, p.Hold = scheduled.Next, s.holdOf(p, hold.Delivery{NotBefore: scheduled.Next})
 		case a.Waiting > 0:

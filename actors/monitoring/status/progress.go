@@ -24,8 +24,8 @@ type Service struct {
 	// AskActor asks an integration's actor about pending deliveries. It returns false if the actor did not respond.
 	AskActor        func(ctx context.Context, integration string, deliveries []string) (Pending, bool)
 	ScheduledCounts func(ctx context.Context, integration string) map[string]scheduled.Count
-	// Relayed returns the updates that bring an event's change to further recipients. One that is only due has no ID.
-	Relayed func(ctx context.Context, ev *event.Event) ([]*event.Delivery, error)
+	// PassedOn returns the events with which a wedding has passed on an event's change, and those with which it has yet to.
+	PassedOn func(ctx context.Context, ev *event.Event) (published, due []*event.Event, err error)
 	// Unapplied reports whether an event's wedding may still lack it.
 	Unapplied func(ctx context.Context, ev *event.Event) (bool, error)
 	// Unreviewed returns, by integration, the IDs of the deliveries that wait for a review after a restore.
@@ -131,26 +131,26 @@ type progressTracker struct {
 // begin registers the deliveries that the current mappings produce, and finds the starting point in the record log.
 func (f *progressTracker) begin(ctx context.Context, events []*event.Event) (err error) {
 	for _, ev := range events {
-		f.events[eventKey{ev.Channel, ev.ID}] = ev
-		if f.oldest.IsZero() || ev.AcceptedAt.Before(f.oldest) {
-			f.oldest = ev.AcceptedAt
-		}
-		f.noteAccepted(ev.AcceptedAt)
-		if routing.IsChannelUpdate(ev) {
-			continue
-		}
-		for _, match := range f.Registry.Resolve(ev) {
-			d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, ev.AcceptedAt)
-			d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
-			if p := f.progressFor(event.RecordOf(d)); p != nil {
-				p.Recipient = d.Recipient
-			}
-		}
+		f.addEvent(ev)
 	}
 	if len(events) > 0 && !f.Clock.Manual() { // the log dates its records by the real time
 		f.after, err = logops.RecordedBefore(ctx, f.Journal, f.oldest.Add(-logops.Skew))
 	}
 	return err
+}
+
+// addEvent registers an event, and the deliveries that the current mappings produce for it.
+func (f *progressTracker) addEvent(ev *event.Event) {
+	f.events[eventKey{ev.Channel, ev.ID}] = ev
+	f.oldest = times.Earlier(f.oldest, ev.AcceptedAt)
+	f.noteAccepted(ev.AcceptedAt)
+	for _, match := range f.Registry.Resolve(ev) {
+		d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, ev.AcceptedAt)
+		d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
+		if p := f.progressFor(event.RecordOf(d)); p != nil {
+			p.Recipient = d.Recipient
+		}
+	}
 }
 
 func (f *progressTracker) noteAccepted(at time.Time) {

@@ -29,12 +29,15 @@ func (f *progressTracker) awaitUpdates(ctx context.Context, events []*event.Even
 	for {
 		f.due = nil
 		for _, ev := range events {
-			updates, err := f.Relayed(ctx, ev)
+			published, due, err := f.PassedOn(ctx, ev)
 			if err != nil {
 				return err
 			}
-			for _, d := range updates {
-				f.addUpdate(d)
+			for _, update := range published {
+				f.addEvent(update)
+			}
+			for _, update := range due {
+				f.addDue(update)
 			}
 		}
 		if len(f.due) == 0 || !time.Now().Before(until) {
@@ -73,18 +76,14 @@ func (s *Service) awaitApplied(ctx context.Context, events []*event.Event, all [
 	return nil
 }
 
-func (f *progressTracker) addUpdate(d *event.Delivery) {
-	if entry, ok := f.Registry.Lookup(d.Integration); ok {
-		d.Vendor = entry.Integration.Vendor
-	}
-	switch {
-	case d.ID != "":
-		f.progressFor(event.RecordOf(d))
-		f.noteAccepted(d.AcceptedAt)
-	case f.sees(d.Integration, d.Channel):
-		f.due = append(f.due, Progress{
-			Channel: d.Channel, Integration: d.Integration, Vendor: d.Vendor, Recipient: d.Recipient, Outcome: Waiting, Reason: reasonUpdateDue,
-		})
+// addDue registers the deliveries of an update that is not in the log yet.
+func (f *progressTracker) addDue(ev *event.Event) {
+	for _, match := range f.Registry.Resolve(ev) {
+		if in := &match.Entry.Integration; f.sees(in.ID, ev.Channel) {
+			f.due = append(f.due, Progress{
+				Channel: ev.Channel, Integration: in.ID, Vendor: in.Vendor, Recipient: match.Recipient, Outcome: Waiting, Reason: reasonUpdateDue,
+			})
+		}
 	}
 }
 

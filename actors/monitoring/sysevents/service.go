@@ -12,7 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/queue/submit"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Notifications for the product's own backend are ordinary events, so mappings decide who receives them.
@@ -58,7 +59,7 @@ func (s *Service) WatchFailures(ctx context.Context) {
 func (s *Service) NotifyFailures(ctx context.Context) (told bool, err error) {
 	config := s.ConfigBucket().Reserved()
 	at, err := config.Get(ctx, noticesKey)
-	if errors.Is(err, journal.ErrNotFound) { // first run: do not report existing dead letters
+	if errors.Is(err, stream.ErrNotFound) { // first run: do not report existing dead letters
 		newest, err := s.Journal.NewestDead(ctx)
 		if err == nil {
 			_, err = config.Create(ctx, noticesKey, strconv.AppendUint(nil, newest, 10))
@@ -91,7 +92,7 @@ func (s *Service) NotifyFailures(ctx context.Context) (told bool, err error) {
 func (s *Service) failures(ctx context.Context, after uint64) (all map[string]*event.Failures, last uint64, err error) {
 	all = map[string]*event.Failures{}
 	for {
-		letters, err := s.Journal.DeadLetters(ctx, journal.DeadQuery{After: after})
+		letters, err := s.Journal.DeadLetters(ctx, workqueue.DeadQuery{After: after})
 		if err != nil || len(letters) == 0 {
 			return all, after, err
 		}
@@ -122,7 +123,7 @@ func (s *Service) NotifyErased(ctx context.Context, wedding string) error {
 		return nil
 	}
 	_, err := s.Publish(ctx, uuid.NewV7().String(), event.ErasedChannel, event.WeddingErased, map[string]string{"id": wedding}, s.Now())
-	if errors.Is(err, journal.ErrFull) { // a full log must not stop the rest of the erasure
+	if errors.Is(err, stream.ErrFull) { // a full log must not stop the rest of the erasure
 		s.Log.Error().Err(err).Msg("a wedding was erased, but the log has no room for the notification; repeat the erasure later to send it")
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Entitled reports whether an integration is known to have the right to a delivery. It uses only memory. If it reports
@@ -71,7 +71,7 @@ func (s *Service) eventOf(ctx context.Context, d *event.Delivery) (*event.Event,
 		return ev, nil
 	}
 	stored, err := s.Journal.EventAt(ctx, d.EventSeq)
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+	if err != nil && !errors.Is(err, stream.ErrNotFound) {
 		return nil, err
 	}
 	if err == nil && stored.Channel == d.Channel && stored.Type == d.EventType {
@@ -80,7 +80,7 @@ func (s *Service) eventOf(ctx context.Context, d *event.Delivery) (*event.Event,
 	ev.RoutedAgency = d.Agency
 	if origin.IsNotice(d) {
 		ev.Channel, ev.Type = origin.Route(d)
-		ev.Source = "api"
+		ev.Source, ev.Composed = "api", true
 	}
 	return ev, nil
 }

@@ -40,9 +40,11 @@ type Service struct {
 }
 
 // Prepare returns the connection for one attempt of a delivery from the log. A system that keeps a record receives the wedding as
-// it is now, and values identifies that state. retry means that the delivery has had an earlier attempt.
-func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) (_ contract.Connection, values string) {
-	writer := s.Records.Prepare(ctx, conn, d, retry)
+// it is now, and values identifies that state. retry means that the delivery has had an earlier attempt. last belongs to conn.
+func (s *Service) Prepare(
+	ctx context.Context, conn contract.Connection, last *records.LastWrites, d *event.Delivery, retry bool,
+) (_ contract.Connection, values string) {
+	writer := s.Records.Prepare(ctx, conn, last, d, retry)
 	if writer == nil {
 		return conn, ""
 	}
@@ -54,11 +56,13 @@ func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *even
 func (s *Service) Deliver(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration, a *Result) {
 	calls := &callLog{next: s.Do}
 	a.Attempt, a.Verdict, a.Heard = s.attempt(ctx, conn, d, timeout, calls.do)
+	a.Called = calls.last != nil
 	if a.Entry != nil && a.Attempt.Duration > 0 {
 		a.Attempt.Destination = calls.destination(a.Entry)
 	}
 	if writer, ok := conn.(*records.Attempt); ok {
 		a.Told.Written = writer.Written()
+		a.Repeated = writer.Finish(a.Verdict.Kind == contract.KindDelivered)
 		conn = writer.RecordWriter // it may be a chat
 	}
 	if a.Record != nil && a.Attempt.Duration > 0 { // the vendor was called

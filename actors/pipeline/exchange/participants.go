@@ -14,14 +14,13 @@ import (
 
 // addressParticipants sets the channels of the call for a delivery to the participants. It returns a verdict if there is no call to make.
 func (s *Service) addressParticipants(ctx context.Context, d *event.Delivery, call *event.Call) *contract.Verdict {
-	s.Weddings.AwaitBookings(ctx, d, *call.Event)
 	skipped, err := s.Weddings.ToParticipants(ctx, d, call)
 	if skipped != "" {
 		return &contract.Verdict{Kind: contract.KindDead, Reason: skipped} // see Result.Skipped
 	}
 	// The log may have forgotten the ID. Even a first attempt must look: another role, or an attempt before a crash, may have published it.
 	if remembered := time.Now().Add(-layout.DedupWindow / 2); err == nil && d.AcceptedAt.Before(remembered) {
-		call.Channels, err = s.channelsWithout(ctx, call, d.AcceptedAt.Add(-logops.Skew), remembered)
+		call.Channels, err = s.Journal.Buckets.Lacking(ctx, call.Channels, call.Event.ID, d.AcceptedAt.Add(-logops.Skew), remembered)
 	}
 	switch {
 	case errors.As(err, new(*keeper.UndecodableError)): // it must not hold up the channel's events about other weddings
@@ -32,18 +31,4 @@ func (s *Service) addressParticipants(ctx context.Context, d *event.Delivery, ca
 		return &contract.Verdict{Kind: contract.KindDelivered}
 	}
 	return nil
-}
-
-// channelsWithout returns those of a call's channels on which its event has not been published between two times.
-func (s *Service) channelsWithout(ctx context.Context, call *event.Call, since, until time.Time) (lacking []string, err error) {
-	for _, channel := range call.Channels {
-		seq, err := s.Journal.Buckets.AppendedBetween(ctx, channel, call.Event.ID, since, until)
-		if err != nil {
-			return nil, err
-		}
-		if seq == 0 {
-			lacking = append(lacking, channel)
-		}
-	}
-	return lacking, nil
 }

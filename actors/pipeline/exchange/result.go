@@ -22,6 +22,7 @@ type Result struct {
 	Entry   *registry.Entry // whose connection makes the attempt; if it is nil, the attempt gets no destination
 	Attempt event.Attempt
 	Verdict contract.Verdict
+	Called  bool                  // a request was sent to the vendor
 	Heard   bool                  // the result says something about the vendor's health
 	Blocked error                 // see BlameNode
 	Shared  *circuits.Attempt     // what the breaker of a shared account made of the result
@@ -29,6 +30,8 @@ type Result struct {
 	Told    keeper.Told           // what a message to a person has said
 	// Unreported is set if the delivery has reached all its recipients, and the caller must report that to its wedding.
 	Unreported bool
+	// Repeated is set if a write was skipped because it equals the last one. Its wedding learns of that as of a success.
+	Repeated bool
 }
 
 // Skipped reports whether the adapter has found nothing to send. That is no failure.
@@ -48,6 +51,10 @@ func (a *Result) BlameNode(cause error) {
 // Store reports a failed or partial attempt to the delivery's wedding, and records a failed one. After a success, it
 // completes the record and enqueues the deliveries to the recipients that were not reached.
 func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error {
+	if a.Repeated {
+		a.Unreported = true
+		return nil
+	}
 	if a.Skipped() {
 		return s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) error { return s.Weddings.Reporter().Refused(ctx, d) })
 	}

@@ -19,9 +19,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/pipeline/profiles"
 	"github.com/wedsync/wedsync/actors/queue/submit"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
 	"github.com/wedsync/wedsync/cluster/journal/workqueue"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Services are the dependencies that all Logs of a node share.
@@ -182,7 +182,7 @@ const retriesPrefix = "retries."
 func (l *Log) Retries(ctx context.Context) (saved core.Retries, err error) {
 	err = l.persist(ctx, "reading the retry state", func(ctx context.Context) error {
 		v, err := l.Seen().Get(ctx, retriesPrefix+l.integration)
-		if errors.Is(err, journal.ErrNotFound) {
+		if errors.Is(err, stream.ErrNotFound) {
 			return nil
 		}
 		if err == nil && json.Unmarshal(v.Data, &saved) != nil {
@@ -199,7 +199,7 @@ func (l *Log) saveRetries(ctx context.Context, r *core.Retries) (err error) {
 	} else {
 		err = logops.PutJSON(ctx, l.Seen(), retriesPrefix+l.integration, r)
 	}
-	if err != nil && ctx.Err() == nil && !errors.Is(err, journal.ErrUnavailable) { // deliveries must go on
+	if err != nil && ctx.Err() == nil && !errors.Is(err, stream.ErrUnavailable) { // deliveries must go on
 		l.Log.Warn().Err(err).Str("integration", l.integration).Msg("cannot save the retry state; a restart would retry the pending deliveries early")
 		return nil
 	}
@@ -211,7 +211,7 @@ func (s *Services) DeadLetter(ctx context.Context, letter *event.DeadLetter) err
 	if letter.Event.ID == "" && letter.Delivery.Profile == "" {
 		ev, err := s.Journal.EventAt(ctx, letter.EventSeq)
 		switch {
-		case errors.Is(err, journal.ErrNotFound):
+		case errors.Is(err, stream.ErrNotFound):
 			s.Log.Warn().Str("event_id", letter.Delivery.EventID).EmbedObject(tracing.Log(letter.Delivery.TraceParent)).
 				Msg("the event is no longer in the log; a replay of its dead letter will use the original request body")
 		case err != nil:

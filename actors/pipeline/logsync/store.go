@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/queue/quota"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // write is a core.Write in progress.
@@ -108,7 +108,7 @@ func (l *Log) admit(ctx context.Context, w *write) (refused *event.DeliveryRecor
 func (l *Log) unlessFull(ctx context.Context, what string, do func(context.Context) error) (full bool, err error) {
 	err = l.persist(ctx, what, func(ctx context.Context) error {
 		err := do(ctx)
-		if full = errors.Is(err, journal.ErrFull); full {
+		if full = errors.Is(err, stream.ErrFull); full {
 			l.Retried.Inc()
 			l.fullLog.Warn().Err(err).Msg(what + ": the log is full")
 			return nil

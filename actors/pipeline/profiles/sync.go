@@ -25,8 +25,8 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/clientsync"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Errors from syncing client profiles.
@@ -83,7 +83,7 @@ func (s *Syncer) Status(ctx context.Context, id, syncID string) (event.ProfileSy
 	sync := event.ProfileSync{SyncID: syncID}
 	parts, err := s.Journal.Clients.Synced(ctx, id, syncID)
 	if err != nil || len(parts) == 0 {
-		return sync, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, cmp.Or(err, journal.ErrNotFound))
+		return sync, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, cmp.Or(err, stream.ErrNotFound))
 	}
 	slices.SortFunc(parts, func(a, b clientsync.Synced) int { return strings.Compare(a.ID, b.ID) })
 	for _, p := range parts {
@@ -295,7 +295,7 @@ func (s *Syncer) Finish(ctx context.Context, d *event.Delivery, result *event.Re
 		return s.Journal.Clients.Forget(ctx, d.Integration, d.EventID, d.WeddingID)
 	}
 	part, err := s.Journal.Clients.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+	if err != nil && !errors.Is(err, stream.ErrNotFound) {
 		return err
 	}
 	c, err := s.Journal.Clients.Get(ctx, d.Integration, d.WeddingID)
@@ -342,7 +342,7 @@ func (s *Syncer) MarkPending(ctx context.Context, d *event.Delivery) error {
 		part.Outcome, part.Reason, part.At = event.ProfilePending, "", d.RoutedAt
 		err = s.Journal.Clients.PutSynced(ctx, d.Integration, d.EventID, part)
 	}
-	if err != nil && !errors.Is(err, journal.ErrNotFound) { // the sync may have expired
+	if err != nil && !errors.Is(err, stream.ErrNotFound) { // the sync may have expired
 		return err
 	}
 	return s.Journal.Clients.Change(ctx, d.Integration, d.WeddingID, func(c *clientsync.Client) { c.Queued, c.At = d.ID, d.RoutedAt })

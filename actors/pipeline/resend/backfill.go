@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
 )
 
@@ -109,7 +109,7 @@ func (f *backfill) run(ctx context.Context) error {
 		return err
 	}
 	read := 0
-	return logops.Each(ctx, f.service.Journal, "**", max(f.After, first-1), last, backfillPage, func(entry journal.Entry) bool {
+	return logops.Each(ctx, f.service.Journal, "**", max(f.After, first-1), last, backfillPage, func(entry eventlog.Entry) bool {
 		ev := new(event.Event)
 		if err := event.Decode(entry.Data, ev); err == nil && !ev.AcceptedAt.Before(f.Since) && ev.AcceptedAt.Before(f.Until) {
 			ev.Seq = entry.Seq

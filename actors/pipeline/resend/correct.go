@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // correctionRun is the Run of a correction. Like a backfill, a correction does not count toward the SLO.
@@ -48,7 +48,7 @@ func (s *Service) Correct(ctx context.Context, cause, channel string, all []trac
 // repeatEvent sends the correction's own event again, and reports whether that is possible.
 func (s *Service) repeatEvent(ctx context.Context, entry *registry.Entry, cause string, c *tracking.Correction) (bool, error) {
 	ev, err := s.Journal.EventAt(ctx, c.Stamp.Seq)
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return false, nil
 	} else if err != nil {
 		return false, err

@@ -8,8 +8,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Resent is the result of sending one delivery again.
@@ -27,7 +27,7 @@ func (s *Service) ResendDelivery(ctx context.Context, d *event.Delivery) (Resent
 		return Resent{}, s.resendUpdate(ctx, entry, d.WeddingID)
 	}
 	found, err := logops.FindEvent(ctx, s.Journal, d.EventID, d.Channel)
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return Resent{}, &ImpossibleError{"the log no longer has the event; send the system its weddings again instead"}
 	} else if err != nil {
 		return Resent{}, err

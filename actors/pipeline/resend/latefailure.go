@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // A vendor may accept a message and later report by webhook that it did not arrive. By then the delivery has been
@@ -73,7 +73,7 @@ func (s *Service) HandleLateFailure(ctx context.Context, r *event.Receipt, ref *
 		return nil
 	}
 	ev, err := s.Journal.EventAt(ctx, ref.Events[len(ref.Events)-1])
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		s.logLost(r, "its event is no longer in the log")
 		return nil
 	}
@@ -126,7 +126,7 @@ func (s *Service) eventsAt(ctx context.Context, seqs []uint64) (events []*event.
 		switch ev, err := s.Journal.EventAt(ctx, seq); {
 		case err == nil:
 			events = append(events, ev)
-		case !errors.Is(err, journal.ErrNotFound):
+		case !errors.Is(err, stream.ErrNotFound):
 			return nil, err
 		}
 	}
@@ -302,7 +302,7 @@ func (s *Service) requeueFailed(ctx context.Context, f *failure, r keeper.Routed
 	}
 	b, now := s.Writer.NewBatch(d.Event), s.Now().UTC()
 	switch {
-	case errors.Is(err, journal.ErrUnavailable):
+	case errors.Is(err, stream.ErrUnavailable):
 		return err
 	case errors.Is(err, submit.ErrSuperseded):
 		if err := s.Weddings.Reporter().Release(ctx, d, d.Contents); err != nil {

@@ -22,7 +22,7 @@ import (
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Service sends stored events. Its methods may be called concurrently.
@@ -60,7 +60,7 @@ func (s *Service) Replay(ctx context.Context, seq uint64) (*event.Delivery, erro
 		return &d, s.endSuperseded(ctx, &d, seq)
 	case submit.RefusalOf(err) != nil:
 		return nil, fmt.Errorf("%w: %q: dead letter %d: %w", submit.ErrPassedOver, entry.Integration.ID, seq, err)
-	case errors.Is(err, journal.ErrUnavailable):
+	case errors.Is(err, stream.ErrUnavailable):
 		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
 	case err != nil:
 		return nil, fmt.Errorf("actors: dead letter %d still cannot be encoded: %w", seq, err)

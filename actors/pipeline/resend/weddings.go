@@ -17,8 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Run sends a system the events of a period, and then its upcoming weddings. The caller keeps it between the parts.
@@ -96,8 +95,8 @@ func (s *Service) admit(ctx context.Context, id string, dryRun bool) (*registry.
 	if m, _ := s.Weddings.Directory().Describe(tracking.Address{Integration: id}); m.Kind != tracking.KindSystem {
 		return nil, &ImpossibleError{fmt.Sprintf(`integration %s sends to people or to a channel, not to a system; use "Ask again" or a backfill`, id)}
 	}
-	if err := s.Registry.Upgrade().Require(upgrade.After475938d1, "sending again"); err != nil || dryRun {
-		return entry, err
+	if dryRun {
+		return entry, nil
 	}
 	if err := s.Writer.Shares.RequireHeadroom(ctx, id); err != nil {
 		return nil, err
@@ -160,7 +159,7 @@ func (s *Service) resendWedding(ctx context.Context, entry *registry.Entry, key 
 	}
 	result, err := s.Weddings.Do(ctx, key, c)
 	if result.Changed {
-		return false, fmt.Errorf("%w: wedding %q has too many unsent updates", journal.ErrUnavailable, facts.PublicID(w.ID))
+		return false, fmt.Errorf("%w: wedding %q has too many unsent updates", stream.ErrUnavailable, facts.PublicID(w.ID))
 	}
 	return err == nil && result.Err() == nil, err
 }

@@ -38,7 +38,7 @@ func (res *Result) LeaveOut(done func(*event.Delivery) bool) {
 
 // NeedsMerge reports whether the event's wedding must learn of the event or its deliveries.
 func (res *Result) NeedsMerge() bool {
-	return res.statement != nil && res.router.Weddings.Intake().Needed(res.statement, res.routed)
+	return res.statement != nil && res.router.Weddings.Intake().Needed(res.Event, res.statement, res.routed)
 }
 
 // Size returns the result's amount of work, in deliveries.

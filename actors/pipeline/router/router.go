@@ -44,9 +44,6 @@ func (rt *Router) AwaitIndex(ctx context.Context) error { return rt.Weddings.Awa
 // Route resolves the event's mappings and encodes a delivery for each integration they lead to.
 func (rt *Router) Route(ev *event.Event) *Result {
 	res := &Result{Batch: rt.Writer.NewBatch(ev), router: rt, span: rt.Tracer.Start(ev.TraceParent, "route", tracing.Consumer)}
-	if routing.IsChannelUpdate(ev) {
-		return res
-	}
 	now := rt.Now().UTC()
 	res.receipt, res.reference = rt.Router.ReceiptOf(ev)
 	res.statement = rt.Weddings.Statement(ev)

@@ -23,7 +23,7 @@ func (res *Result) Schedule() (prepare bool) {
 	t := compose.Timing{Type: ev.Type, Now: reminders.Urgent(ev), Batch: intent.Combine, FirstWait: quota.LongBatchWait}
 	t.Urgent = t.Now
 	if intent.Together {
-		t.FirstWait = quota.ShortBatchWait
+		t.Gather, t.FirstWait = !t.Batch, quota.ShortBatchWait
 	}
 	for _, r := range res.routed {
 		t.Match, t.Deadline = r.Match, r.Deadline

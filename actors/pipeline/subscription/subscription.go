@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/deps"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/waits"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 )
 
 // Handler receives an event and the variables that the pattern captured from its channel, or nil if there are none.
@@ -76,7 +76,7 @@ type subscription struct {
 }
 
 // notice is the callback for live entries. It only triggers a read of the log, because live entries can be lost.
-func (s *subscription) notice(journal.Entry) { waits.Signal(s.news) }
+func (s *subscription) notice(eventlog.Entry) { waits.Signal(s.news) }
 
 func (s *subscription) run(ctx context.Context) {
 	poll := time.NewTicker(subscriptionPoll)
@@ -117,7 +117,7 @@ func (s *subscription) catchUp(ctx context.Context) error {
 	}
 }
 
-func (s *subscription) dispatch(ctx context.Context, e journal.Entry) {
+func (s *subscription) dispatch(ctx context.Context, e eventlog.Entry) {
 	ev := &event.Event{}
 	if err := json.Unmarshal(e.Data, ev); err != nil {
 		s.Log.Error().Err(err).Str("channel", e.Channel).Uint64("seq", e.Seq).Msg("skipping a log entry that is not a valid event")

@@ -16,8 +16,8 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
-	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/analytics/model"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // messageBuilder is a message that is being written.
@@ -106,7 +106,7 @@ func (c *Composer) gatherEvents(ctx context.Context, m *messageBuilder, source c
 		m.sections = []*section{{parts: parts}}
 		return nil
 	}
-	waited := c.Now().Sub(d.RoutedAt) > analytics.LatencyLimit
+	waited := c.Now().Sub(d.RoutedAt) > model.LatencyLimit
 	for _, content := range d.Contents {
 		belongs := func(p part) bool { return p.statement != nil && slices.Contains(content.Events, p.event.Seq) }
 		s := &section{content: content, parts: collect.Filter(parts, belongs)}
@@ -181,7 +181,7 @@ func (c *Composer) readParts(ctx context.Context, entry *registry.Entry, d *even
 		switch p, err := c.readPart(ctx, entry, d, seq); {
 		case err == nil:
 			parts = append(parts, p)
-		case errors.Is(err, journal.ErrNotFound):
+		case errors.Is(err, stream.ErrNotFound):
 			expired = true
 		case submit.RefusalOf(err) != nil && seq != d.EventSeq:
 			refused = true
@@ -223,5 +223,5 @@ func (c *Composer) readPart(ctx context.Context, entry *registry.Entry, d *event
 }
 
 func (c *Composer) newPart(ev *event.Event, match registry.Match) part {
-	return part{event: ev, match: match, statement: c.Weddings.SentStatement(ev)}
+	return part{event: ev, match: match, statement: c.Weddings.Statement(ev)}
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/scheduled"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // maxEvents limits the events in one message, so that they all fit in the reference that a bounce quotes.
@@ -40,7 +40,7 @@ func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Deliv
 		return nil, nil
 	}
 	joined, err := c.join(ctx, members)
-	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
+	if err == nil || ctx.Err() != nil || errors.Is(err, stream.ErrUnavailable) {
 		return joined, err
 	}
 	c.Log.Warn().Err(err).Str("integration", ds[0].Integration).Str("channel", ds[0].Channel).

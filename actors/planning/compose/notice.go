@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // gatherNotices adds the sections of an update, a reminder, a removal or a batch of updates.
@@ -71,7 +71,7 @@ func (c *Composer) notesOf(ctx context.Context, d *event.Delivery, wedding strin
 				continue
 			}
 			ev, err := c.Journal.EventAt(ctx, f.Stamp.Seq)
-			if errors.Is(err, journal.ErrNotFound) { // it has expired, or has been erased
+			if errors.Is(err, stream.ErrNotFound) { // it has expired, or has been erased
 				continue
 			}
 			if err != nil {
@@ -103,7 +103,7 @@ func (c *Composer) noticePart(m *messageBuilder, l *keeper.MessageContent, notes
 	p := part{match: registry.Match{Entry: m.entry}, event: &event.Event{
 		V: event.Version, ID: d.EventID, Seq: d.EventSeq, Channel: d.Channel, Source: "api",
 		Type: cmp.Or(l.Type, event.TypeTimelineUpdated), Payload: l.Payload,
-		OccurredAt: d.AcceptedAt, AcceptedAt: d.AcceptedAt, CorrelationID: d.CorrelationID, WeddingID: l.WeddingID,
+		OccurredAt: d.AcceptedAt, AcceptedAt: d.AcceptedAt, CorrelationID: d.CorrelationID, WeddingID: l.WeddingID, Composed: true,
 	}}
 	if origin.KindOf(d) == origin.KindReminder {
 		p.event.Payload = ReminderPayload(l.Summary, l.Owner, readFields(l.Payload).text("coupleId"))

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // noteContents notes what the body says, for the stored weddings and for the budget.
@@ -82,7 +82,7 @@ func Account(r, carrier *event.DeliveryRecord, attempts int) {
 	if len(carrier.OtherWeddings) == 0 { // a copy of a joined message would escape the other weddings' erasure and access rules
 		r.Message = carrier.Message
 	}
-	late := r.Result.FinishedAt.Sub(r.CountsFrom()) > analytics.LatencyLimit
+	late := r.Result.FinishedAt.Sub(r.CountsFrom()) > model.LatencyLimit
 	if late || carrier.Excluded() != "" {
 		return
 	}

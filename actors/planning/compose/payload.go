@@ -146,11 +146,32 @@ func (p part) mapped(l *keeper.MessageContent) (*event.Event, error) {
 	if l == nil {
 		return p.match.Event(p.event)
 	}
-	ev := p.current(l)
-	if bytes.Equal(ev.Payload, p.event.Payload) {
-		return p.match.Event(ev)
+	ev, match := p.current(l), p.match
+	if !bytes.Equal(ev.Payload, p.event.Payload) {
+		match = match.Reapply(ev)
 	}
-	return p.match.Reapply(ev).Event(ev)
+	mapped, err := match.Event(ev)
+	if err != nil || !match.Transforms() {
+		return mapped, err
+	}
+	return withoutReplacedPast(mapped, ev), nil
+}
+
+// withoutReplacedPast returns a copy of a mapped event whose summary lacks the previous values of the facts that the mapping has replaced.
+func withoutReplacedPast(mapped, original *event.Event) *event.Event {
+	if mapped.Current == nil {
+		return mapped
+	}
+	own, sum := *mapped, *mapped.Current
+	before, after := readFields(original.Payload), readFields(mapped.Payload)
+	sum.Changes = slices.Clone(sum.Changes)
+	for i, c := range sum.Changes {
+		if f, ok := fact.Named(c.Fact); ok && !facts.Same(c.Fact, before.text(f.Field), after.text(f.Field)) {
+			sum.Changes[i].Previous = ""
+		}
+	}
+	own.Current = &sum
+	return &own
 }
 
 // merge returns one event with the fields and all the notes of several about a wedding. In all else it is like lead.

@@ -24,9 +24,11 @@ type Timing struct {
 	Urgent bool           // it has that class, whatever its deadline
 	// Deadline is the time from which a message about its wedding is urgent, or zero.
 	Deadline time.Time
-	// Batch lets it wait for the recipient's messages about other weddings, at first for FirstWait.
+	// Batch lets it wait for the recipient's messages about other weddings, at first for FirstWait. It is only for bulk work.
 	Batch     bool
 	FirstWait time.Duration
+	// Gather lets it wait briefly for the other events of a single change.
+	Gather bool
 }
 
 func (t Timing) urgentAt(at time.Time) bool { return !t.Deadline.IsZero() && !at.Before(t.Deadline) }
@@ -68,7 +70,7 @@ func collectUntil(d *event.Delivery, due, now time.Time) {
 
 // paceable reports whether a delivery may have to wait for its author's pace or for a batch. A target's digest replaces both.
 func paceable(d *event.Delivery, t Timing) bool {
-	if d.Author == "" && !t.Batch || len(d.Digest) > 0 {
+	if d.Author == "" && !t.Batch && !t.Gather || len(d.Digest) > 0 {
 		return false
 	}
 	conn, _ := t.Match.Entry.Connection() // a misconfigured integration has no digests
@@ -108,12 +110,16 @@ func (c *Composer) pace(ctx context.Context, d *event.Delivery, t Timing) (time.
 	return until, nil
 }
 
-// batch returns until when a message waits for those about other weddings, or the zero time.
-func (c *Composer) batch(ctx context.Context, d *event.Delivery, t Timing) (time.Time, error) {
+// batch returns until when a message waits for the others of its bulk work or of its change, or the zero time.
+func (c *Composer) batch(ctx context.Context, d *event.Delivery, t Timing) (due time.Time, err error) {
 	if d.Critical || !IsPendingMessage(d) || contract.ReachOf(d.Medium()).Weddings < 2 {
 		return time.Time{}, nil
 	}
-	due, err := c.Accounts.Batch(ctx, d, t.FirstWait)
+	if t.Batch {
+		due, err = c.Accounts.Batch(ctx, d, t.FirstWait)
+	} else {
+		due, err = c.Accounts.Gather(ctx, d)
+	}
 	due = times.Later(due, d.NotBefore)
 	if err != nil || !due.After(c.Now()) || t.urgentAt(due) {
 		return time.Time{}, err

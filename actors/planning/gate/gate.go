@@ -29,14 +29,9 @@ type Gate struct {
 
 // Mark notes in an event whether its type states facts. viewer is the Author of a client's event about a wedding.
 func (g *Gate) Mark(ev *event.Event, viewer map[string]string) {
-	switch {
-	case facts.IsUpdate(ev.Type), ev.Source == event.SystemSource:
-	case g.Types.StatesFacts(ev.Type):
+	if !facts.IsUpdate(ev.Type) && ev.Source != event.SystemSource && g.Types.StatesFacts(ev.Type) {
 		ev.Intent = new(ev.OwnIntent())
 		ev.Intent.Declared = true
-	case g.Weddings.BesideEarlierRelease() && g.Weddings.Statement(ev) != nil:
-		ev.Intent = new(ev.OwnIntent())
-		ev.Intent.Aside = true
 	}
 	if ev.Author == nil && viewer != nil && g.Weddings.Statement(ev) != nil { // only a mapping or the index finds the wedding
 		ev.Author = viewer

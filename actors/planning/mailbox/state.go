@@ -9,7 +9,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -100,7 +99,7 @@ func (a *account) decode(data []byte) *state {
 
 func (s *Service) load(ctx context.Context, a *account) (*state, error) {
 	stored, err := s.Seen().Get(ctx, statePrefix+a.id())
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		err = nil
 	}
 	return a.decode(stored.Data), err

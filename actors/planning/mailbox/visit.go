@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/address"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // notedPrefix, followed by a hash, is the key in the "seen" bucket of a mail whose envelope has been stored.
@@ -61,7 +61,7 @@ func (r *reader) senderErased(ctx context.Context, envelope *contract.Signal) (b
 // noteOnce stores an envelope unless it has done so before. Otherwise moving a mail would bring back a remark that was erased.
 func (r *reader) noteOnce(ctx context.Context, envelope *contract.Signal, backlog bool) error {
 	key := notedPrefix + shorthash.Of(r.account.id()+" "+envelope.ID, 2*hashBytes)
-	if _, err := r.Seen().Get(ctx, key); !errors.Is(err, journal.ErrNotFound) {
+	if _, err := r.Seen().Get(ctx, key); !errors.Is(err, stream.ErrNotFound) {
 		return err
 	}
 	if err := r.Replies.NoteEnvelope(ctx, &r.account.entry.Integration, envelope, backlog); err != nil {

@@ -111,7 +111,8 @@ func period(now time.Time, days int) (first, last string) {
 
 // indexedReadiness describes a wedding by its index entry. No participant counts as confirmed.
 func indexedReadiness(e *wedding.Entry) *readiness.Readiness {
-	r := &readiness.Readiness{ID: e.ID, Couple: e.Couple, Start: e.Start, Status: facts.Planned, Postponed: e.Postponed}
+	r := readiness.Unchecked(e.ID, e.Couple, e.Start, e.Zone)
+	r.Postponed = e.Postponed
 	r.People = len(collect.AppendNew(nil, e.Owners...))
 	if e.Cancelled {
 		r.Status = facts.Cancelled

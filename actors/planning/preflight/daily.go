@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/readiness"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Daily publishes the preflight once a day. It is not safe for concurrent use.
@@ -102,7 +102,7 @@ func (d *Daily) publish(ctx context.Context, agency, date string) error {
 	if !c.Routed() {
 		return nil
 	}
-	if _, err := d.Seen().Get(ctx, id); !errors.Is(err, journal.ErrNotFound) {
+	if _, err := d.Seen().Get(ctx, id); !errors.Is(err, stream.ErrNotFound) {
 		return err
 	}
 	p, err := c.Check(ctx, d.Schedule.Days, d.Healths)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -31,8 +30,8 @@ func (c Checker) Glance(ctx context.Context, days, page, size int) (*readiness.P
 		return nil, err
 	}
 	entries = slices.DeleteFunc(entries, func(e *wedding.Entry) bool {
-		today := now.In(facts.ParseMoment(e.Start).Location())
-		return e.Cancelled || e.Day() < today.Format(time.DateOnly) || e.Day() > today.AddDate(0, 0, days).Format(time.DateOnly)
+		ahead := facts.DaysAhead(e.Start, e.Zone, now)
+		return e.Cancelled || ahead < 0 || ahead > days
 	})
 	if len(entries) == 0 {
 		return nil, nil

@@ -16,8 +16,9 @@ import (
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/record"
+	"github.com/wedsync/wedsync/actors/wedding/recordsync"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Service serves all such systems. Its methods may be called concurrently.
@@ -32,11 +33,16 @@ type Attempt struct {
 	contract.RecordWriter
 	wedding *record.Wedding // nil if the event is sent as it is
 	written *tracking.Written
+	system  recordsync.System // set together with written
 	err     error
+
+	last  *LastWrites
+	id    recordID // set by Call
+	write write    // likewise, if later writes may be compared with it
 }
 
-// Prepare reads the wedding for an attempt. It returns nil if the delivery needs none.
-func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) *Attempt {
+// Prepare reads the wedding for an attempt. It returns nil if the delivery needs none. last belongs to conn.
+func (s *Service) Prepare(ctx context.Context, conn contract.Connection, last *LastWrites, d *event.Delivery, retry bool) *Attempt {
 	writer, ok := conn.(contract.RecordWriter)
 	if !ok || writer.Format() == nil {
 		return nil
@@ -48,7 +54,7 @@ func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *even
 	if !ok {
 		return &Attempt{RecordWriter: writer, err: errors.New("the integration has been deleted")}
 	}
-	p := preparation{Service: s, in: &entry.Integration, delivery: d, retry: retry, attempt: &Attempt{RecordWriter: writer}}
+	p := preparation{Service: s, in: &entry.Integration, delivery: d, retry: retry, attempt: &Attempt{RecordWriter: writer, last: last}}
 	p.attempt.err = s.patiently(ctx, "reading a wedding for its record", p.run)
 	return p.attempt
 }
@@ -56,7 +62,7 @@ func (s *Service) Prepare(ctx context.Context, conn contract.Connection, d *even
 // patiently repeats a request while the log is unavailable.
 func (s *Service) patiently(ctx context.Context, what string, request func(context.Context) error) (err error) {
 	stopped := s.Persist(ctx, what, func(ctx context.Context) error {
-		if err = request(ctx); errors.Is(err, journal.ErrUnavailable) {
+		if err = request(ctx); errors.Is(err, stream.ErrUnavailable) {
 			return err
 		}
 		return nil
@@ -72,7 +78,7 @@ func (a *Attempt) Values() string {
 	return fmt.Sprintf("%v %q", a.wedding.Status, a.wedding.Values)
 }
 
-// Call builds the request that writes the wedding.
+// Call builds the request that writes the wedding. It returns an error with event.ReasonSuperseded if that equals the last one.
 func (a *Attempt) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	switch {
 	case errors.Is(a.err, record.ErrNotLinked):
@@ -80,9 +86,14 @@ func (a *Attempt) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	case a.err != nil:
 		return nil, a.err
 	case a.wedding == nil:
+		a.last.forgetAll() // the event may reach the record of any wedding
 		return a.RecordWriter.Call(d, now)
 	}
-	return a.CallFor(d, a.wedding, now)
+	call, err := a.CallFor(d, a.wedding, now)
+	if err != nil {
+		return nil, err
+	}
+	return call, a.skipRepeat(d, call)
 }
 
 // Exchange performs the result of Call.

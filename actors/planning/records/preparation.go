@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/recordsync"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // preparation works out what one attempt writes.
@@ -52,6 +52,7 @@ func (p *preparation) run(ctx context.Context) error {
 	}
 	if w != nil {
 		out.ID, out.Key, out.Keys = facts.PublicID(w.ID), w.RecordKey(), PublicKeys(w)
+		out.Couple = w.CoupleID()
 	} else if len(d.Contents) > 0 {
 		out.Keys[0] = facts.PublicID(d.Contents[0].Wedding)
 	}
@@ -107,7 +108,7 @@ func (p *preparation) read(ctx context.Context) (*wedding.Wedding, error) {
 	}
 	// The event has no facts, or the wedding was unavailable when it was routed and may still lack them.
 	ev, err := p.Journal.EventAt(ctx, d.EventSeq)
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return w, nil
 	} else if err != nil {
 		return nil, err
@@ -166,6 +167,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 	if p.in.Chat { // what it has been told is in its message
 		return
 	}
+	a.system = system
 	a.written = &tracking.Written{Facts: written, Version: w.Version, TwoWay: p.in.Channel != "", Destination: keeper.DestinationOf(p.in)}
 	a.wedding.Marked = system.Recipient.Record.Marked
 	a.written.Marked = a.wedding.Status != record.Planned

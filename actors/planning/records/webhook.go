@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/record"
 	"github.com/wedsync/wedsync/actors/wedding/recordsync"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Decode decodes a verified webhook, and changes nothing. If the system keeps records, its messages state only the changed values. A
@@ -120,7 +120,7 @@ func (s *Service) weddingOf(ctx context.Context, in *event.Integration, m *event
 		return nil, nil
 	}
 	at, err := s.Resolve(ctx, names[0].String())
-	if errors.Is(err, journal.ErrUnavailable) {
+	if errors.Is(err, stream.ErrUnavailable) {
 		return nil, err
 	}
 	if at.Found == nil || !at.Found.Admits(in.Principal()) { // a damaged wedding must not stop webhooks
@@ -140,7 +140,7 @@ func (s *Service) screen(integration string, w *wedding.Wedding, m *event.Messag
 	hook.Changes = found.Changes // the event may reach the wedding first
 	m.Stored = func(ctx context.Context, _ *event.Event) error {
 		_, err := s.Do(ctx, w.Key(), &keeper.ScreenWebhook{Integration: integration, Webhook: hook})
-		if errors.Is(err, journal.ErrUnavailable) {
+		if errors.Is(err, stream.ErrUnavailable) {
 			return err
 		}
 		return ctx.Err() // a damaged wedding must not stop webhooks

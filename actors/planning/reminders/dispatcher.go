@@ -29,7 +29,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Loop names the loop of [Dispatcher.Run].
@@ -59,7 +59,7 @@ type Config struct {
 	HasLease func(shard int) bool // reports whether this node has a shard's lease
 	Busy     func() bool          // reports whether the node's window has little room
 	// Publish appends an event from outside.
-	Publish func(context.Context, *event.Event) (journal.Appended, error)
+	Publish func(context.Context, *event.Event) (stream.Ack, error)
 }
 
 // Dispatcher sends the notices of weddings. Its methods may be called concurrently.

@@ -167,10 +167,11 @@ func deliveryID(w *wedding.Wedding, n messaging.Notice) string {
 }
 
 // timingOf says how long the delivery of a notice may wait. The wedding has already chosen the time of a reminder. A removal
-// needs a message of its own, to withdraw the invitation.
+// needs a message of its own, to withdraw the invitation. Any other update may bring a single change, so only introductions and bulk
+// work are batched.
 func (d *Dispatcher) timingOf(n messaging.Notice, m *message) compose.Timing {
 	t := compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline, Now: !m.toPerson() || n.Kind == messaging.NoticeReminder}
-	t.Batch = !t.Now && n.Update.Removed == nil
+	t.Batch = !t.Now && n.Update.Removed == nil && (n.Update.Occasion == event.Introduction || n.Update.Bulk)
 	if t.Batch && d.Weddings.HasSeveralUpcoming(m.Roles[0].Owner) { // otherwise there is nothing to wait for
 		t.FirstWait = quota.ShortBatchWait
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // recordQuestions records the questions among a wedding's notices. One change asks many people, so they share a write.
@@ -39,7 +39,7 @@ func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, notices ...
 
 // unlessPermanent returns the error of a record that is worth another attempt, and logs any other.
 func (d *Dispatcher) unlessPermanent(ctx context.Context, w *wedding.Wedding, err error, what string) error {
-	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
+	if err == nil || ctx.Err() != nil || errors.Is(err, stream.ErrUnavailable) {
 		return err
 	}
 	d.Log.Warn().Err(err).Str("wedding", facts.PublicID(w.ID)).Msg("cannot record " + what + "; the statistics leave it out")

@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // apply acts on a signal that an integration has received, and reports whether it recorded an answer.
@@ -69,7 +69,7 @@ func byPerson(signal *contract.Signal) bool { return !signal.Unverified && !sign
 // weddingAt returns the wedding of an event in the log, or "", and when the event was accepted, in Unix microseconds.
 func (s *Service) weddingAt(ctx context.Context, seq uint64) (id string, accepted int64, err error) {
 	ev, err := s.Journal.EventAt(ctx, seq)
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return "", 0, nil
 	}
 	if err != nil {

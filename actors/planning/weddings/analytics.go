@@ -10,20 +10,20 @@ import (
 
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/keeper/privacy"
-	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// ForAnalytics is an analytics.WeddingScan of the stored weddings. It starts no actor.
-func (c *Client) ForAnalytics(ctx context.Context, found func(*analytics.Wedding) error) error {
+// ForAnalytics is an model.WeddingScan of the stored weddings. It starts no actor.
+func (c *Client) ForAnalytics(ctx context.Context, found func(*model.Wedding) error) error {
 	return c.forAnalytics(ctx, c.s.Journal.Weddings().Each, found)
 }
 
 // ChangesForAnalytics returns the changes that bring the copy of the weddings up to date after a subject's erasure. They include the
 // weddings that have been saved or removed since the copy, because it may have a mention that they no longer have.
-func (c *Client) ChangesForAnalytics(who *privacy.Subject) analytics.WeddingChanges {
-	return func(ctx context.Context, copied []string, since time.Time, found func(*analytics.Wedding) error) ([]string, error) {
+func (c *Client) ChangesForAnalytics(who *privacy.Subject) model.WeddingChanges {
+	return func(ctx context.Context, copied []string, since time.Time, found func(*model.Wedding) error) ([]string, error) {
 		outdated := maps.Clone(who.Searched)
 		saved := c.s.Journal.Weddings().Search(func(string, []byte) bool { return true })
 		if err := cmp.Or(saved.SkipBefore(ctx, since.Add(-logops.Skew)), c.s.Index.Await(ctx)); err != nil {
@@ -56,7 +56,7 @@ func (c *Client) storedAt(keys []string) storedScan {
 			if err == nil {
 				err = do(key, stored.Data)
 			}
-			if err != nil && !errors.Is(err, journal.ErrNotFound) {
+			if err != nil && !errors.Is(err, stream.ErrNotFound) {
 				return err
 			}
 		}
@@ -64,7 +64,7 @@ func (c *Client) storedAt(keys []string) storedScan {
 	}
 }
 
-func (c *Client) forAnalytics(ctx context.Context, scan storedScan, found func(*analytics.Wedding) error) error {
+func (c *Client) forAnalytics(ctx context.Context, scan storedScan, found func(*model.Wedding) error) error {
 	gaps, err := c.s.Gaps(ctx)
 	if err = cmp.Or(err, c.s.Suppressions.Await(ctx)); err != nil {
 		return err
@@ -75,12 +75,11 @@ func (c *Client) forAnalytics(ctx context.Context, scan storedScan, found func(*
 		if err != nil || w.AliasOf != "" || w.Private != nil {
 			return nil // the sweep rebuilds a damaged wedding
 		}
-		w.StoredAs(key)
 		w.Recover(gaps)
 		w.SetPolicy(c.s.Policy())
 		c.s.ShowRoles(w)
 		v := w.Outline()
-		out := analytics.Wedding{
+		out := model.Wedding{
 			Key: key, IDs: append([]string{w.ID}, w.Aliases...), Agency: w.Agency, Couple: v.Couple, Venue: v.Place,
 			Status: v.Status, Postponed: v.Postponed, Start: v.Start, StartsAt: w.Facts.Start().Time, OverAt: w.Snapshot().OverAt(),
 		}
@@ -88,7 +87,7 @@ func (c *Client) forAnalytics(ctx context.Context, scan storedScan, found func(*
 			out.Guests = new(int64(*v.GuestCount))
 		}
 		for row, confirmed := range w.Checker().Attendees(w.Bind(dir)) {
-			p := analytics.Participant{ID: row.ID, Supplier: row.Person, Name: row.Name, Role: row.Role, State: string(row.State), Reason: row.Reason, Confirmed: confirmed}
+			p := model.Participant{ID: row.ID, Supplier: row.Person, Name: row.Name, Role: row.Role, State: string(row.State), Reason: row.Reason, Confirmed: confirmed}
 			if role := w.Participants.ParticipantByID(row.Participant); role != nil {
 				p.JoinedAt = role.Joined
 			}

@@ -93,7 +93,7 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 		ev.Intent.Covering = e.Note != ""
 		ev.Intent.Silent = e.Silent
 		if several := len(announcements) > 1 || e.OneOfMany; several && e.Together && !e.Combine {
-			ev.Intent.Combine, ev.Intent.Together = true, true
+			ev.Intent.Combine, ev.Intent.Together = e.OneOfMany, true
 		}
 		if w.V == 0 {
 			ev.Intent.Wedding = e.ID

@@ -74,7 +74,7 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 	return c.s.Previewer().Patch(w, events, channels)
 }
 
-// PreviewUpdates returns the updates that a new event would cause on the participants' channels, if sees accepts its wedding.
+// PreviewUpdates returns the events with which the wedding would pass on a new event's change, if sees accepts its wedding.
 func (c *Client) PreviewUpdates(ctx context.Context, ev *event.Event, sees func(*wedding.Entry) bool) ([]*event.Event, error) {
 	return c.s.Previewer().Updates(ctx, ev, sees)
 }

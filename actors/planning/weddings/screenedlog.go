@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/keeper"
 	"github.com/wedsync/wedsync/actors/queue/admission"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // ScreenedLog is the log for events from outside. It applies [wedding.Screener.Screen] before it appends an event, so no
@@ -23,10 +23,10 @@ type ScreenedLog struct {
 func (c *Client) ScreenedLog() ScreenedLog { return ScreenedLog{c.s, c.publishers} }
 
 // Append screens an event and appends it to the log. It may change ev.
-func (l ScreenedLog) Append(ctx context.Context, ev *event.Event) (journal.Appended, error) {
+func (l ScreenedLog) Append(ctx context.Context, ev *event.Event) (stream.Ack, error) {
 	done, err := l.publishers.Admit(ctx, []*event.Event{ev})
 	if err != nil {
-		return journal.Appended{}, err
+		return stream.Ack{}, err
 	}
 	defer done()
 	proposal := l.screen(ctx, ev)
@@ -38,7 +38,7 @@ func (l ScreenedLog) Append(ctx context.Context, ev *event.Event) (journal.Appen
 }
 
 // AppendAll screens events and appends them to the log together. It may change the events.
-func (l ScreenedLog) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+func (l ScreenedLog) AppendAll(ctx context.Context, events []*event.Event) ([]stream.Ack, error) {
 	if len(events) == 0 {
 		return nil, nil
 	}

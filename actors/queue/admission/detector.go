@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 const (
@@ -88,7 +88,7 @@ func (t *detector) extend(d alerts.Delay, now, shown time.Time) {
 func (t *detector) nodeDelay(m measurement) (_ alerts.Delay, late bool) {
 	d, b := m.waits[""], m.backlog
 	d.Lag = max(d.Lag, b.Oldest)
-	if d.Lag <= analytics.LatencyLimit && !m.slowsPublishers() {
+	if d.Lag <= model.LatencyLimit && !m.slowsPublishers() {
 		return d, false
 	}
 	if _, open := t.episodes[""]; !open {

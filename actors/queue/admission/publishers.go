@@ -13,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -160,5 +159,5 @@ func (l bound) exceeded(b Backlog, line State, ahead int) bool {
 func (p *Publishers) refuse(b Backlog) error {
 	p.refused.Add(1)
 	overload := &event.OverloadError{Backlog: b.Remaining, RetryAfter: retryAfter + rand.N(retryAfter)}
-	return fmt.Errorf("%w: %w", journal.ErrUnavailable, overload)
+	return fmt.Errorf("%w: %w", stream.ErrUnavailable, overload)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/queue/admission"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // publishersWith returns Publishers that take an event's class from its source, and its number of deliveries from its type.
@@ -61,7 +61,7 @@ func TestWebhooksAreRefusedLast(t *testing.T) {
 				}
 				refused = append(refused, source)
 				overload, ok := errors.AsType[*event.OverloadError](err)
-				if !ok || overload.RetryAfter <= 0 || !errors.Is(err, journal.ErrUnavailable) {
+				if !ok || overload.RetryAfter <= 0 || !errors.Is(err, stream.ErrUnavailable) {
 					t.Errorf("%s: %v does not ask for a retry", name, err)
 				}
 			}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 const (
@@ -54,7 +54,7 @@ type flow struct {
 }
 
 func (f *flow) moving(now time.Time) bool {
-	return f != nil && now.Sub(f.sentAt) <= analytics.LatencyLimit
+	return f != nil && now.Sub(f.sentAt) <= model.LatencyLimit
 }
 
 // Update sets an integration's wait. Each actor has its own variable, and changes it in no other way.
@@ -122,7 +122,7 @@ func (w *Waits) delays(slotsFull bool, now time.Time) map[string]alerts.Delay {
 	maps.DeleteFunc(w.flows, func(_ string, f *flow) bool { return now.Sub(f.waitedAt) > flowLife })
 	maps.DeleteFunc(found, func(_ string, d alerts.Delay) bool {
 		few := d.Deliveries < fewDeliveries && d.Limit != alerts.LimitProxy
-		return few || d.Lag <= analytics.LatencyLimit
+		return few || d.Lag <= model.LatencyLimit
 	})
 	return found
 }

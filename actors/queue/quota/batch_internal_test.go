@@ -18,6 +18,7 @@ func TestBatchesGrowOnlyDuringABulkChange(t *testing.T) {
 		"a burst":           {40, 40, 20 * time.Millisecond, []time.Duration{short}},
 		"an import":         {500, 500, 400 * time.Millisecond, []time.Duration{short, long, longestBatchWait}},
 		"one wedding":       {4, 1, 5 * time.Second, []time.Duration{short, short, short, short}},
+		"two in turn":       {4, 2, 5 * time.Second, []time.Duration{short, short, short, short}},
 		"one in each pause": {4, 4, time.Minute, []time.Duration{short, short, short, short}},
 	} {
 		var b batch

@@ -6,11 +6,12 @@ import (
 	"strconv"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // AddDeadLetter stores a dead letter. If its owner's share is full, the owner's oldest dead letters are evicted first.
-// A webhook with an unknown name is not worth that, and fails with [journal.ErrFull].
+// A webhook with an unknown name is not worth that, and fails with journal.ErrFull.
 func (s *Shares) AddDeadLetter(ctx context.Context, letter *event.DeadLetter) error {
 	var r Reservation
 	if sh := s.dead.shareOf(letter.Delivery.Integration); sh != nil {
@@ -46,7 +47,7 @@ func (sh *share) reserveDead(ctx context.Context, size int64, mayEvict bool) (Re
 		sh.part.mu.Unlock()
 		if need > 0 {
 			if !mayEvict {
-				return Reservation{}, fmt.Errorf("the owner's share of the dead letters (%s): %w", sh.part.setting, journal.ErrFull)
+				return Reservation{}, fmt.Errorf("the owner's share of the dead letters (%s): %w", sh.part.setting, stream.ErrFull)
 			}
 			if err := sh.evict(ctx, need); err != nil {
 				return Reservation{}, err
@@ -80,7 +81,7 @@ func (sh *share) evict(ctx context.Context, need int64) error {
 }
 
 // recordEviction writes an audit record for a dead letter that is about to be evicted.
-func (s *Shares) recordEviction(ctx context.Context, l journal.StoredDeadLetter) error {
+func (s *Shares) recordEviction(ctx context.Context, l workqueue.StoredDeadLetter) error {
 	d := &l.Letter.Delivery
 	audit := &event.Audit{
 		At: s.Now().UTC(), Actor: "system", Action: "dead.evict", Target: strconv.FormatUint(l.Seq, 10), Outcome: "ok",

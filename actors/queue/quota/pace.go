@@ -77,7 +77,7 @@ func (a *Accounts) Pace(ctx context.Context, d *event.Delivery, urgent bool) (un
 	return until, err
 }
 
-// Messages to one address about different weddings wait for each other, and are sent as one batch.
+// During bulk work, the messages to one address about different weddings wait for each other, and are sent as one batch.
 const (
 	batchPrefix = "batch." // followed by a hash of the recipient
 
@@ -87,25 +87,27 @@ const (
 	LongBatchWait = 30 * time.Second
 	// longestBatchWait is how long each further batch waits.
 	longestBatchWait = 5 * time.Minute
-	// bulkWeddings is the number of weddings in a series that makes it a bulk change.
+	// bulkWeddings is the number of different weddings in a series that makes it a bulk change.
 	bulkWeddings = 3
 )
 
 // batch is the stored state of one address's series.
 type batch struct {
 	Due      time.Time `json:"due"`
-	Long     bool      `json:"long,omitempty"` // it waits at least LongBatchWait
-	Weddings int       `json:"weddings"`       // in the series, up to bulkWeddings
-	Last     string    `json:"last"`           // a hash of the last wedding that was counted
+	Long     bool      `json:"long,omitempty"`    // it waits at least LongBatchWait
+	Weddings int       `json:"weddings"`          // in the series, up to bulkWeddings
+	Last     string    `json:"last"`              // a hash of the last wedding that was counted
+	Earlier  string    `json:"earlier,omitempty"` // a hash of the one before
 }
 
-// add joins the open batch or starts one, and reports whether the state has changed.
+// add joins the open batch or starts one, and reports whether the state has changed. An empty wedding is not counted.
 func (b *batch) add(wedding string, first time.Duration, now time.Time) (changed bool) {
 	if wait := b.Due.Sub(now); wait < -LongBatchWait || wait > longestBatchWait+LongBatchWait { // or a clock was wrong
 		*b = batch{}
 	}
-	if changed = b.Weddings < bulkWeddings && b.Last != wedding; changed {
-		b.Weddings, b.Last = b.Weddings+1, wedding
+	if changed = b.Weddings < bulkWeddings && b.Last != wedding && b.Earlier != wedding; changed {
+		b.Weddings++
+		b.Earlier, b.Last = b.Last, wedding
 	}
 	if b.Due.After(now) {
 		return changed
@@ -125,9 +127,20 @@ func (b *batch) add(wedding string, first time.Duration, now time.Time) (changed
 // Batch returns when the batch that a delivery joins is due. first is the wait if the delivery begins a series. Deliveries
 // whose first is LongBatchWait have a series of their own. Batch may be repeated.
 func (a *Accounts) Batch(ctx context.Context, d *event.Delivery, first time.Duration) (due time.Time, err error) {
-	key := batchPrefix + shorthash.Of(d.Integration+"\x00"+d.Recipient+"\x00"+max(first, ShortBatchWait).String(), 16)
+	return a.join(ctx, d, max(first, ShortBatchWait).String(), shortHash(d.WeddingID), first)
+}
+
+// Gather returns when the messages about the events of a single change are due. They wait for each other, but for no longer than
+// ShortBatchWait, whatever bulk work is under way. Gather may be repeated.
+func (a *Accounts) Gather(ctx context.Context, d *event.Delivery) (due time.Time, err error) {
+	return a.join(ctx, d, "single", "", ShortBatchWait)
+}
+
+// join adds a delivery to one of its recipient's series.
+func (a *Accounts) join(ctx context.Context, d *event.Delivery, series, wedding string, first time.Duration) (due time.Time, err error) {
+	key := batchPrefix + shorthash.Of(d.Integration+"\x00"+d.Recipient+"\x00"+series, 16)
 	err = updateCounter(ctx, a, key, func(b *batch) bool {
-		changed := b.add(shortHash(d.WeddingID), first, a.Now())
+		changed := b.add(wedding, first, a.Now())
 		due = b.Due
 		return changed
 	})

@@ -41,7 +41,7 @@ func newBudgets(t *testing.T) *budgets {
 	}
 	t.Cleanup(reg.Close)
 	b := &budgets{t: t, now: time.Date(2027, 6, 12, 12, 0, 0, 0, time.UTC)}
-	b.Common = &deps.Common{Journal: log, Registry: reg, Now: func() time.Time { return b.now }}
+	b.Common = &deps.Common{Journal: log.Log, Registry: reg, Now: func() time.Time { return b.now }}
 	return b
 }
 

@@ -34,6 +34,9 @@ func (a *Admission) Admit(entry *registry.Entry, ev *event.Event, unmapped bool)
 	if ev.ID == "" { // a placeholder for an expired event has no payload, so conditions cannot be evaluated
 		matches = append(matches, conditionFalse...)
 	}
+	if ev.Composed && isKeptTrue(entry) { // its wedding has applied the filters
+		matches = append(matches, a.Registry.Following(ev)...)
+	}
 	matches = slices.DeleteFunc(matches, func(m registry.Match) bool { return m.Entry.Integration.ID != entry.Integration.ID })
 	if unmapped {
 		matches = append(matches, registry.Match{Entry: entry})
@@ -53,6 +56,12 @@ func (a *Admission) Admit(entry *registry.Entry, ev *event.Event, unmapped bool)
 		return nil, refusal
 	}
 	return matches, nil
+}
+
+// isKeptTrue reports whether an integration reaches people or keeps records; see [registry.Registry.Following].
+func isKeptTrue(entry *registry.Entry) bool {
+	conn, _ := entry.Connection() // nil if it is misconfigured
+	return contract.FormatOf(conn) != nil || contract.ReachOf(entry.Integration.Medium()).Personal()
 }
 
 // AdmitTo decides whether the recipient of d may receive a stored event now, and returns that recipient's match.

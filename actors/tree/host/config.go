@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/tree"
 	"github.com/wedsync/wedsync/actors/tree/shard"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
 )
 
 // Config has the host's dependencies. All fields are required.
@@ -14,7 +14,7 @@ type Config struct {
 	Runtime   *tree.Runtime
 	Workers   *tree.Workers // they claim and release the shards
 	Directory *tree.Directory
-	Journal   *journal.Journal
+	Journal   *logparts.Log
 	Shard     shard.Config
 	Timeout   time.Duration // how long calls in flight may take when a shard moves to another node
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/tree/shard"
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
 	"github.com/wedsync/wedsync/cluster/lease"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // takeOverPause is the delay between attempts to open a shard's queues.
@@ -58,7 +58,7 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 	h.claims[m.number]()
 	delete(h.claims, m.number)
 	if m.err != nil {
-		if !errors.Is(m.err, journal.ErrClosed) {
+		if !errors.Is(m.err, stream.ErrClosed) {
 			h.reconcile(c.Self())
 		}
 		h.maybeHandedOver()

@@ -13,13 +13,14 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/pipeline/egress"
 	"github.com/wedsync/wedsync/actors/pipeline/exchange"
+	"github.com/wedsync/wedsync/actors/planning/records"
 )
 
 // startAttempt starts a worker that makes one attempt, and then passes the result to attempted. The caller must have
 // taken a call slot.
 func (in *integration) startAttempt(c call) {
 	t, d := c.task, c.delivery
-	conn, account := in.conn, in.shared // the worker must not read the fields that the actor changes
+	conn, last, account := in.conn, in.lastWrites, in.shared // the worker must not read the fields that the actor changes
 	owner := cmp.Or(in.tenant, in.id)
 	timeout := time.Duration(in.limits.Timeout)
 	a := exchange.Result{Entry: in.entry, Record: in.excuses.Record(d, in.cfg.Now()), Told: c.told}
@@ -40,7 +41,7 @@ func (in *integration) startAttempt(c call) {
 		defer in.Own.Calls.Add(-1)
 		prepared, values, ok := conn, "", true
 		if readsWedding {
-			prepared, values, ok = in.prepare(ctx, conn, c, number > 1 || d.Replay > 0)
+			prepared, values, ok = in.prepare(ctx, conn, last, c, number > 1 || d.Replay > 0)
 		}
 		if !ok || ctx.Err() != nil || !in.Own.MayCall() { // the process may have been stalled since the last check
 			in.cfg.Gate.Release(in.id)
@@ -93,10 +94,12 @@ func (in *integration) startAttempt(c call) {
 
 // prepare reads the wedding for a record; see exchange.Service.Prepare. It returns false if the lease has lapsed meanwhile, or if a write
 // with other values is in flight.
-func (in *integration) prepare(ctx context.Context, conn contract.Connection, c call, retry bool) (_ contract.Connection, values string, ok bool) {
+func (in *integration) prepare(
+	ctx context.Context, conn contract.Connection, last *records.LastWrites, c call, retry bool,
+) (_ contract.Connection, values string, ok bool) {
 	leased, end := in.Own.Lease.Context(ctx)
 	defer end()
-	prepared, values := in.cfg.Vendors.Prepare(leased, conn, c.delivery, retry)
+	prepared, values := in.cfg.Vendors.Prepare(leased, conn, last, c.delivery, retry)
 	return prepared, values, leased.Err() == nil && c.overlap.admits(values)
 }
 

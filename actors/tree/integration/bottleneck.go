@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/queue/admission"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // bottleneck is the state that shows whether an integration's deliveries wait for wedsync or for their vendor.
@@ -90,7 +90,7 @@ func (in *integration) oldestDue(now time.Time) time.Time {
 func (in *integration) noteCall(a *exchange.Result, now time.Time) {
 	b, took := &in.bottleneck, time.Duration(a.Attempt.Duration)
 	b.silentSince = now
-	b.slow = took > analytics.LatencyLimit
+	b.slow = took > model.LatencyLimit
 	b.quick = took <= longCall && a.Verdict.Kind == contract.KindDelivered
 	b.hogsSlots = took > longCall && in.inbox.Len() > 1 && in.mailbox == "" // mail has its own share
 	if in.mailbox != "" && a.Verdict.Kind == contract.KindDelivered {
@@ -109,7 +109,7 @@ func (in *integration) vendorAtFault(holds hold.List, now time.Time) bool {
 		return true
 	}
 	b := &in.bottleneck
-	hangs := !b.silentSince.IsZero() && now.Sub(b.silentSince) > analytics.LatencyLimit
+	hangs := !b.silentSince.IsZero() && now.Sub(b.silentSince) > model.LatencyLimit
 	return (b.slow || hangs) && !in.cfg.Waits.LacksConnections(in.mailbox, now) // a mail's call includes its wait for a connection
 }
 

@@ -115,6 +115,9 @@ func askHere[T any](ctx context.Context, c *Client, id string, m Command) (answe
 	if _, refused := reply.(Refused); refused || errors.Is(err, actor.ErrDeadLetter) {
 		return answer, delivery.ErrNoLeaseholder
 	}
+	if errors.Is(err, actor.ErrTimeout) { // so that callers know that they may try again
+		err = context.DeadlineExceeded
+	}
 	if err != nil {
 		return answer, fmt.Errorf("actors: integration %s did not respond: %w", id, err)
 	}

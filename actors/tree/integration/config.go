@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/pipeline/logsync"
 	"github.com/wedsync/wedsync/actors/planning/compose"
+	"github.com/wedsync/wedsync/actors/planning/records"
 	"github.com/wedsync/wedsync/actors/queue/admission"
 	"github.com/wedsync/wedsync/actors/queue/quota"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -39,11 +40,12 @@ type Config struct {
 	Weddings Weddings
 	Healths  Healths
 
-	Erased  func(*event.Delivery) bool    // reports whether a delivery's data has been erased
-	Delayed func(*event.Integration) bool // see admission.BacklogMeter.Delayed
-	Now     func() time.Time
-	Metrics *metrics.Set
-	Tracer  *tracing.Tracer
+	Erased         func(*event.Delivery) bool    // reports whether a delivery's data has been erased
+	ErasureVersion func() uint64                 // grows after each erasure
+	Delayed        func(*event.Integration) bool // see admission.BacklogMeter.Delayed
+	Now            func() time.Time
+	Metrics        *metrics.Set
+	Tracer         *tracing.Tracer
 }
 
 // Settings apply to all integrations. actors.Config documents them.
@@ -60,7 +62,7 @@ type Settings struct {
 
 // Vendors calls vendors and stores the results. *exchange.Service implements it, and documents the methods.
 type Vendors interface {
-	Prepare(ctx context.Context, conn contract.Connection, d *event.Delivery, retry bool) (_ contract.Connection, values string)
+	Prepare(_ context.Context, _ contract.Connection, _ *records.LastWrites, _ *event.Delivery, retry bool) (_ contract.Connection, values string)
 	Deliver(ctx context.Context, conn contract.Connection, d *event.Delivery, timeout time.Duration, a *exchange.Result)
 	Store(ctx context.Context, d *event.Delivery, result *exchange.Result) error
 	Probe(ctx context.Context, id string, prober contract.Prober, conn contract.Connection) event.Probe

@@ -24,6 +24,7 @@ func (in *integration) dispatch(holds hold.List) {
 	}
 	reason, ended := holds.Ended()
 	if !ended {
+		in.skipErased()
 		in.expire()
 	}
 	if holds.Has(hold.Halts) {
@@ -132,6 +133,7 @@ func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 		return nil, true
 	}
 	if permitted {
+		in.limiter.Take(now) // no other call has started while the task waited for its permit
 		return t, true
 	}
 	wait := in.paceWait(t, now)
@@ -142,10 +144,10 @@ func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 		in.step(core.Postpone{Task: t, Until: now.Add(wait)})
 		return nil, true
 	}
-	in.limiter.Take(now) // mayStart has checked it
 	if !unwritten(t) && in.requestPermit(t) {
 		return nil, false
 	}
+	in.limiter.Take(now) // mayStart has checked it
 	return t, true
 }
 
@@ -184,6 +186,21 @@ func recipientOf(conn contract.Connection, d *event.Delivery, now time.Time) str
 		return ""
 	}
 	return call.Recipient
+}
+
+// skipErased skips the deliveries in memory that a new erasure covers. Otherwise they would count as pending until the vendor
+// recovers. One that cannot leave its lane now is skipped when its turn comes.
+func (in *integration) skipErased() {
+	version := in.cfg.ErasureVersion()
+	if version == in.erasureVersion {
+		return
+	}
+	in.erasureVersion = version
+	for _, t := range slices.Collect(in.inbox.Tasks()) {
+		if in.cfg.Erased(t.Delivery) && in.inbox.Abandon(t) {
+			in.giveUp(t, event.Skipped, event.ReasonErased, "")
+		}
+	}
 }
 
 // expire dead-letters the deliveries that have been pending for longer than the integration's park limit.

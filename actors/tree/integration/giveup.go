@@ -2,12 +2,10 @@ package integration
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/peers"
 )
 
 // giveUpResult is the reply to a GiveUp.
@@ -18,9 +16,6 @@ type giveUpResult struct {
 // GiveUp makes a pending delivery a dead letter. It returns before the letter is stored.
 func (c *Client) GiveUp(ctx context.Context, id, deliveryID string) error {
 	result, err := ask[giveUpResult](ctx, c, id, GiveUp{Delivery: deliveryID})
-	if errors.Is(err, peers.ErrUnsupported) {
-		result.Obstacle = "its integration runs on a node of an earlier release; finish the upgrade first"
-	}
 	if result.Obstacle != "" {
 		return fmt.Errorf("%w: %s", delivery.ErrCannotGiveUp, result.Obstacle)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery/hold"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // An integration is degraded if its success rate is below degradedBelow. With fewer than degradedAfter attempts,
@@ -76,7 +76,7 @@ func (in *integration) pending() uint64 {
 // behind those in memory, so they all count as late as soon as one in memory is late.
 func (in *integration) countLate(now time.Time) (n uint64) {
 	for t := range in.inbox.Tasks() {
-		if from, counts := in.countsFrom(t.Delivery); counts && now.Sub(from) > analytics.LatencyLimit {
+		if from, counts := in.countsFrom(t.Delivery); counts && now.Sub(from) > model.LatencyLimit {
 			n++
 		}
 	}
@@ -102,7 +102,7 @@ func (in *integration) countQuiet(now time.Time) (n uint64, until time.Time) {
 // hasLate reports whether countLate is positive, or was a second ago. It is cheap enough to call after every message.
 func (in *integration) hasLate(now time.Time) bool {
 	oldest := in.oldestDue(now)
-	return !oldest.IsZero() && now.Sub(oldest) > analytics.LatencyLimit
+	return !oldest.IsZero() && now.Sub(oldest) > model.LatencyLimit
 }
 
 // countsFrom returns when a delivery's latency began to count, and whether the latency objective applies to it.

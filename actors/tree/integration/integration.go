@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/metrics/observer"
 	"github.com/wedsync/wedsync/actors/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/pipeline/logsync"
+	"github.com/wedsync/wedsync/actors/planning/records"
 	"github.com/wedsync/wedsync/actors/queue/admission"
 	"github.com/wedsync/wedsync/actors/queue/quota"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -45,6 +46,7 @@ func New(cfg Config) Factory {
 type nodeState struct {
 	inMemory atomic.Int64 // bytes of the deliveries in memory
 	plain    sync.Map     // by integration ID, the revision for which the missing-TLS warning was logged
+	writers  writers
 }
 
 type integration struct {
@@ -65,16 +67,17 @@ type integration struct {
 	account *event.Integration // the account that it shares, or nil
 	limits  event.Limits
 
-	inbox      *core.Inbox
-	store      *logsync.Log
-	sweep      clock.Timer // nil until the first core.ScheduleSweep
-	bytes      int         // the Inbox's share of nodeState.inMemory
-	exclusive  exclusiveWorkers
-	tickets    []*admission.Ticket // of the workers that wait for their turn
-	promoted   turns.Rank          // the lowest rank that those tickets may have
-	whenReady  []func()            // requests that wait until the previous actor's state has been restored
-	whenLooked []func()            // see afterLook
-	nextExpiry time.Time
+	inbox          *core.Inbox
+	store          *logsync.Log
+	sweep          clock.Timer // nil until the first core.ScheduleSweep
+	bytes          int         // the Inbox's share of nodeState.inMemory
+	exclusive      exclusiveWorkers
+	tickets        []*admission.Ticket // of the workers that wait for their turn
+	promoted       turns.Rank          // the lowest rank that those tickets may have
+	whenReady      []func()            // requests that wait until the previous actor's state has been restored
+	whenLooked     []func()            // see afterLook
+	nextExpiry     time.Time
+	erasureVersion uint64 // as of the last skipErased
 
 	breaker        delivery.Breaker
 	suspect        suspect
@@ -99,8 +102,9 @@ type integration struct {
 	refusedWeddings []string        // since the last success; see record.go
 	lastPending     int             // the inbox's length at the last dispatch
 
-	sendLocks []*sendLock // see sendlock.go
-	released  time.Time   // the deliveries that were scheduled up to this time have been read from the log
+	sendLocks  []*sendLock         // see sendlock.go
+	lastWrites *records.LastWrites // of conn
+	released   time.Time           // the deliveries that were scheduled up to this time have been read from the log
 
 	pauseStored chan struct{} // closed when the last change of an automatic pause is in the registry
 

@@ -93,11 +93,9 @@ func (in *integration) written(c call, w writing) {
 	c.task.Unwritten = w.Postponed
 	switch {
 	case w.Ending != nil:
-		in.limiter.Return()
 		in.cancel(c)
 		in.refuse(c.task, w.Ending)
 	case w.Postponed:
-		in.limiter.Return()
 		in.cancel(c)
 		in.step(core.Postpone{Task: c.task, Until: in.cfg.Now().Add(rewritePause)})
 	case w.later.exists():
@@ -106,7 +104,6 @@ func (in *integration) written(c call, w writing) {
 	default:
 		now := in.cfg.Now()
 		if wait := in.recipientWait(c.delivery, now); wait > 0 {
-			in.limiter.Return()
 			in.withhold(c, now.Add(wait))
 			return
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery/core"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/planning/compose"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // An attempt through a shared account needs a permit: a charge to the owner's budget and to the account's ceiling, and
@@ -127,7 +127,7 @@ func (in *integration) refuse(t *core.Task, e *compose.Ending) {
 }
 
 func (in *integration) permitted(t *core.Task, reserved reservation) {
-	in.permit = permit{task: t, reservation: reserved, slow: reserved.at.Sub(in.cfg.Now()) > analytics.LatencyLimit}
+	in.permit = permit{task: t, reservation: reserved, slow: reserved.at.Sub(in.cfg.Now()) > model.LatencyLimit}
 	in.checkReservation()
 }
 

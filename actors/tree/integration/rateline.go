@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 )
 
 // followRateLine keeps the integration in its account's line for as long as its permit waits for the rate limit.
@@ -35,7 +35,7 @@ func (in *integration) joinRateLine(account *event.Integration, now time.Time) {
 	}
 	in.leaveRateLine()
 	in.ratePlace = in.cfg.Accounts.LineUp(account, rank, func() { in.Call(func() {}) })
-	in.permit.slow = float64(in.ratePlace.Ahead)/account.Limits.PerSecond > analytics.LatencyLimit.Seconds()
+	in.permit.slow = float64(in.ratePlace.Ahead)/account.Limits.PerSecond > model.LatencyLimit.Seconds()
 }
 
 // reserveInTurn starts a worker that makes the reservation of the permit.

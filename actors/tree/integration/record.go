@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/delivery/circuit"
 	"github.com/wedsync/wedsync/actors/delivery/core"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/pipeline/exchange"
 )
@@ -22,6 +23,21 @@ func (in *integration) writeOf(t *core.Task) exchange.Write {
 		RefusesAll:      len(in.refusedWeddings) >= circuit.Several || in.paused != nil,
 		BelievesAbsence: t.Retry.Refusal.Times >= min(absenceRetries, len(in.cfg.Retry.Waits)),
 	}
+}
+
+// finishRepeated skips a write that equals the last one. Like a success, it keeps its send lock until its wedding has the report.
+func (in *integration) finishRepeated(c call) {
+	t, now := c.task, in.cfg.Now().UTC()
+	in.inFlight--
+	in.limiter.Return()
+	if c.probe {
+		in.breaker.Cancel()
+	}
+	in.keepSendLock(t).overlap = nil
+	r := in.excuses.Record(t.Delivery, now)
+	r.Result = &event.Result{Outcome: event.Skipped, Reason: event.ReasonSuperseded, FinishedAt: now}
+	in.cfg.Metrics.Deliveries.WithLabelValues(r.Vendor, string(event.Skipped)).Inc()
+	in.step(core.Finish{Task: t, Result: core.Result{Delivery: t.Delivery, Record: r}, Unsaved: true})
 }
 
 // noteRefusedWedding counts the first refusal of a write as evidence against the whole system, if the adapter blames that.

@@ -41,6 +41,7 @@ func (in *integration) configure() {
 	in.mailbox = entry.MailAccount()
 	in.probes.forget()
 	in.conn, in.connErr = entry.Callable()
+	in.lastWrites = in.findLastWrites()
 	if in.connErr != nil {
 		in.log.Warn().Err(in.connErr).Msg("the integration is misconfigured; its deliveries stay pending until it is fixed")
 	}

@@ -21,8 +21,16 @@ const attemptsKept = 20
 // attempted acts on the verdict of an attempt.
 func (in *integration) attempted(c call, a *exchange.Result) {
 	t := c.task
+	if a.Repeated {
+		in.finishRepeated(c)
+		return
+	}
 	if a.Skipped() {
-		in.cancel(c)
+		if a.Called {
+			in.release(c)
+		} else {
+			in.cancel(c)
+		}
 		in.giveUp(t, event.Skipped, a.Verdict.Reason, a.Verdict.Detail)
 		return
 	}

@@ -133,7 +133,14 @@ func (in *integration) withhold(c call, until time.Time) {
 	in.askWedding("reporting to the wedding", func(ctx context.Context) error { return in.cfg.Weddings.Refused(ctx, c.delivery) }, back)
 }
 
+// cancel ends a call that was not made, and therefore does not count toward the rate limit.
 func (in *integration) cancel(c call) {
+	in.limiter.Return()
+	in.release(c)
+}
+
+// release ends a call that has no result for the breaker.
+func (in *integration) release(c call) {
 	in.inFlight--
 	in.unlockSends(c.task)
 	if c.probe {

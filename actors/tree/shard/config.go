@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/tree"
 	"github.com/wedsync/wedsync/actors/tree/integration"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
 	"github.com/wedsync/wedsync/cluster/journal/scheduled"
 	"github.com/wedsync/wedsync/cluster/peers/remote"
 )
@@ -20,7 +20,7 @@ type Config struct {
 	Jobs      *job.Supervisor
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
-	Journal   *journal.Journal
+	Journal   *logparts.Log
 	Peers     remote.Peers           // nil if there are no other nodes
 	Joiner    scheduled.Joiner       // combines scheduled deliveries when they are released
 	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes

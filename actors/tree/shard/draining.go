@@ -10,7 +10,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/tree/integration"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/lease"
 )
 
@@ -79,7 +78,7 @@ func (s *leaseSet) Lost() bool { return !slices.ContainsFunc(*s.all.Load(), isKe
 
 func (s *leaseSet) Wait(ctx context.Context) error {
 	for {
-		if err := s.current().Wait(ctx); !errors.Is(err, journal.ErrLost) || s.Lost() {
+		if err := s.current().Wait(ctx); !errors.Is(err, lease.ErrLost) || s.Lost() {
 			return err
 		}
 	}

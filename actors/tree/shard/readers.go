@@ -6,8 +6,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/journal/shards"
+	"github.com/wedsync/wedsync/cluster/lease"
 )
 
 // earlyEvery is how often a shard without credit looks for urgent and light events.
@@ -18,9 +19,9 @@ func (h *Handle) feed(ctx context.Context, pull func(context.Context) (message a
 	for {
 		message, err := pull(ctx)
 		switch {
-		case ctx.Err() != nil, errors.Is(err, journal.ErrLost):
+		case ctx.Err() != nil, errors.Is(err, lease.ErrLost):
 			return
-		case errors.Is(err, journal.ErrTaken):
+		case errors.Is(err, logerr.ErrTaken):
 			h.Break()
 			return
 		case err == nil:

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/tree/simulation"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // occurrences lists what the fixed seeds must reach, so that a fault or a transition cannot become idle unnoticed.
@@ -34,8 +35,18 @@ var occurrences = []string{
 	"fault: call timed out", "fault: unsaved reports lost", "wedding: lost report repeated", "state: Sending -> Finished (superseded)", "wedding: corrected",
 }
 
+func TestFirstSeeds(t *testing.T) {
+	t.Parallel()
+	for seed := uint64(1); seed <= 40; seed++ {
+		if result := simulation.Run(seed); len(result.Findings) > 0 {
+			t.Fatal(simulation.Failure(seed, result.Findings))
+		}
+	}
+}
+
 func TestFixedSeeds(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	seen := map[string]int{}
 	for seed := uint64(1); seed <= 500; seed++ {
 		result := simulation.Run(seed)
@@ -53,7 +64,18 @@ func TestFixedSeeds(t *testing.T) {
 
 func TestSeedReplaysExactly(t *testing.T) {
 	t.Parallel()
-	for seed := uint64(1); seed <= 30; seed++ {
+	checkReplays(t, 1, 4)
+}
+
+func TestFurtherSeedsReplayExactly(t *testing.T) {
+	t.Parallel()
+	testkit.Variant(t)
+	checkReplays(t, 5, 30)
+}
+
+func checkReplays(t *testing.T, from, to uint64) {
+	t.Helper()
+	for seed := from; seed <= to; seed++ {
 		first, second := sha256.New(), sha256.New()
 		traced := simulation.Trace(seed, first)
 		simulation.Trace(seed, second)

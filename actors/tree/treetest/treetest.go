@@ -14,7 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/tree"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/lease"
 )
 
 // Lease is a tree.Lease that is valid unless Expired is set.
@@ -31,7 +31,7 @@ func (l *Lease) Lost() bool { return l.Expired.Load() }
 // Wait implements tree.Lease.
 func (l *Lease) Wait(context.Context) error {
 	if l.Lost() {
-		return journal.ErrLost
+		return lease.ErrLost
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/tree"
 	"github.com/wedsync/wedsync/actors/tree/treetest"
 	"github.com/wedsync/wedsync/actors/tree/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // fakeKeeper is a wedding whose writes last until the test ends them.
@@ -95,8 +95,8 @@ func TestUnsavedChangesKeepTheActorUntilAHandover(t *testing.T) {
 		idle  bool
 	}{
 		"saved":                   {tree.AskIdle{}, nil, true},
-		"not saved":               {tree.AskIdle{}, journal.ErrFull, false},
-		"not saved in a handover": {tree.Drain{}, journal.ErrFull, true},
+		"not saved":               {tree.AskIdle{}, stream.ErrFull, false},
+		"not saved in a handover": {tree.Drain{}, stream.ErrFull, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			shard, k := start(t)

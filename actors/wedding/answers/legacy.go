@@ -3,8 +3,7 @@ package answers
 import "slices"
 
 // AdoptComments adds a remark for each comment that release 1.2 has stored only with its answer, where the next change would hide it, and
-// reports whether there was one. It notifies nobody. The same stored wedding always gets the same remarks, so readers need not store
-// them.
+// reports whether there was one. It sends no notification.
 func (bk *Book) AdoptComments() (adopted bool) {
 	for _, key := range bk.oldCommenters() {
 		if answer := bk.People.Get(key).Answer; bk.Remarks.lacksRemark(key, answer.Comment) {

@@ -104,6 +104,18 @@ func (sn *Snapshot) AnnounceCurrent(names []string, known map[string]string) []f
 	return facts.Announce(sn.CoupleID(), values, before, current[facts.Start], moved && sn.Facts.Status() != facts.Cancelled)
 }
 
+// PayloadWithHolder returns an announcement's payload. A booking's payload names its supplier, because suppliers can share an ID.
+func (sn *Snapshot) PayloadWithHolder(a facts.Announcement) json.RawMessage {
+	var payload map[string]json.RawMessage
+	p := sn.Team.HolderOf(a.Facts[0])
+	if p == nil || p.Owner.Scope() != p.Owner.String() || event.Decode(a.Payload, &payload) != nil {
+		return a.Payload
+	}
+	payload[facts.SupplierVar] = fact.Text.Encode(p.Owner[facts.SupplierVar])
+	text, _ := event.Encode(payload) // every value is valid JSON
+	return text
+}
+
 // Payload returns a payload with the current values of some facts, and of those that a person knows already. It must not be changed.
 func (sn *Snapshot) Payload(names []string, known map[string]string) json.RawMessage {
 	values := map[string]string{}

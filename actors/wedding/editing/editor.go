@@ -70,18 +70,22 @@ func (ed *Editor) Announce(changes map[string]json.RawMessage) ([]facts.Announce
 		return nil, err
 	}
 	stated := maps.Clone(values)
+	following := ed.addFollowing(values, before)
 	if ed.Facts.Start().IsZero() && !start.IsZero() {
 		ed.repeatUndated(values, before, start)
 	}
 	all := facts.Announce(facts.PublicID(ed.Snapshot.ID), values, before, start.Text, moved)
 	for i, a := range all {
-		all[i].Payload = ed.payloadWithHolder(a)
+		all[i].Payload = ed.Snapshot.PayloadWithHolder(a)
 		if slices.Contains(a.Facts, facts.Schedule) {
 			all[i].Derived, all[i].Items = derived || ed.Snapshot.Itemized() && changes[facts.Schedule] == nil, maps.Clone(values)
 			maps.DeleteFunc(all[i].Items, func(name, _ string) bool { return !facts.IsSchedulePart(name) })
 		}
 		for _, name := range append([]string{facts.Start, facts.Status}, a.Facts...) {
-			if _, isNew := stated[name]; !isNew && (name != facts.Status || a.Type == event.TypeWeddingDateChanged) {
+			switch _, isNew := stated[name]; {
+			case slices.Contains(following, name):
+				collect.Put(&all[i].Repeats, name, event.Stamp{})
+			case !isNew && (name != facts.Status || a.Type == event.TypeWeddingDateChanged):
 				collect.Put(&all[i].Repeats, name, ed.Facts.ClaimOf(name).Stamp)
 			}
 		}
@@ -100,18 +104,6 @@ func (ed *Editor) checkList(list string) *event.FieldError {
 	return cmp.Or(runsheet.CheckList([]byte(list)), runsheet.CheckParticipants([]byte(list), ed.Snapshot.Team, "", nil))
 }
 
-// payloadWithHolder returns an announcement's payload. A booking's payload names its supplier, because suppliers can share an ID.
-func (ed *Editor) payloadWithHolder(a facts.Announcement) json.RawMessage {
-	var payload map[string]json.RawMessage
-	p := ed.Snapshot.Team.HolderOf(a.Facts[0])
-	if p == nil || p.Owner.Scope() != p.Owner.String() || event.Decode(a.Payload, &payload) != nil {
-		return a.Payload
-	}
-	payload[facts.SupplierVar] = fact.Text.Encode(p.Owner[facts.SupplierVar])
-	text, _ := event.Encode(payload) // every value is valid JSON
-	return text
-}
-
 // deriveList adds the schedule to new values if they change items or move them, and reports whether it has. before is the current
 // schedule.
 func (ed *Editor) deriveList(values map[string]string, before string) (derived bool, err error) {
@@ -126,6 +118,18 @@ func (ed *Editor) deriveList(values map[string]string, before string) (derived b
 		values[facts.Schedule], derived = list, true
 	}
 	return derived, sc.CheckItems(values)
+}
+
+// addFollowing adds the values that change with the new ones and share their event, as the end does with the date, and returns their
+// names. The events only repeat them, so they go on following.
+func (ed *Editor) addFollowing(values, before map[string]string) (names []string) {
+	for name, value := range ed.Facts.With(values).Values() {
+		_, given := values[name]
+		if !given && facts.FollowsAnother(name) && name != facts.SetupTime && !facts.Same(name, before[name], value) {
+			values[name], names = value, append(names, name)
+		}
+	}
+	return names
 }
 
 // repeatUndated adds earlier facts to the change that gives a wedding its first start, because the vendors that require

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -49,10 +50,21 @@ func Announce(id string, values, before map[string]string, start string, moved b
 	for i, a := range all {
 		all[i].Payload, _ = event.Encode(payloads[string(a.Payload)]) // every value is valid JSON
 	}
-	// A set-up time must follow the date that it belongs to, and a cancellation everything else.
-	rank := map[string]int{event.TypeSetupChanged: 1, event.TypeWeddingCancelled: 2}
-	slices.SortStableFunc(all, func(a, b Announcement) int { return rank[a.Type] - rank[b.Type] })
+	slices.SortStableFunc(all, CompareAnnouncements)
 	return all
+}
+
+// AnnounceNothing returns an update that only repeats the start, which may be empty. It can carry a note.
+func AnnounceNothing(id, start string) Announcement {
+	payload, _ := event.Encode(newPayload(id, event.TypeTimelineUpdated, start)) // every value is valid JSON
+	return Announcement{Type: event.TypeTimelineUpdated, Payload: payload, Undated: start == ""}
+}
+
+// CompareAnnouncements orders the events of one change. A set-up time must follow the date that it belongs to, and a cancellation
+// everything else.
+func CompareAnnouncements(a, b Announcement) int {
+	last := []string{event.TypeSetupChanged, event.TypeWeddingCancelled}
+	return cmp.Or(cmp.Compare(slices.Index(last, a.Type), slices.Index(last, b.Type)), slices.Compare(a.Facts, b.Facts))
 }
 
 // EventTypeFor returns the type of the event that announces one of the values.

@@ -54,6 +54,9 @@ func Declared(name string) *fact.Declaration {
 // FollowsStart reports whether a fact is a time that moves with the wedding.
 func FollowsStart(name string) bool { return name == End || name == SetupTime }
 
+// FollowsAnother reports whether a fact can change with the start or the place.
+func FollowsAnother(name string) bool { return FollowsStart(name) || Declared(name).Within != "" }
+
 // VenueFacts returns the facts that a new place drops.
 func VenueFacts() (names []string) {
 	for _, d := range fact.All() {

@@ -18,6 +18,7 @@ type Statement struct {
 	Author Owner               `json:"author,omitempty"` // nil for the product itself
 
 	Channel      string `json:"channel"`
+	Copies       int    `json:"copies,omitempty"`       // see event.Event
 	ChannelOwner Owner  `json:"channelOwner,omitempty"` // the supplier whose channel it is, if any
 	Supplier     string `json:"supplier,omitempty"`     // the payload's supplierId
 	FromVenue    bool   `json:"fromVenue,omitempty"`    // it comes from a venue's system that the product has connected
@@ -34,6 +35,7 @@ type Statement struct {
 	Problems map[string]string `json:"problems,omitempty"` // by fact, why its value is unreadable
 	Engages  bool              `json:"engages,omitempty"`  // the event treats its channel's owner as working on the wedding
 	Quiet    bool              `json:"quiet,omitempty"`    // the event is old, so it alerts no planner
+	PassedOn bool              `json:"passedOn,omitempty"` // the wedding has published the event, so it changes no fact; see event.Intent.Cause
 	Approved bool              `json:"approved,omitempty"` // see event.Intent
 	Derived  bool              `json:"derived,omitempty"`  // see event.Intent
 	Person   string            `json:"person,omitempty"`   // see event.Intent
@@ -42,6 +44,9 @@ type Statement struct {
 	Confirm  *event.Audience   `json:"confirm,omitempty"`  // see event.Intent
 	// Scope is the supplier whose items the schedule lists, or empty if it is the whole schedule; see Participant.PersonKey.
 	Scope string `json:"scope,omitempty"`
+
+	// Forwards has the channels to which mappings forward the event. The wedding's Keeper sets it.
+	Forwards []string `json:"-"`
 
 	others []string // the names of the fields in Details
 }
@@ -112,3 +117,11 @@ func States(s *Statement, name string) bool {
 
 // HasText reports whether an event may say more than its facts. Another node does not send the names of the details.
 func HasText(s *Statement) bool { return HasOtherFields(s) || len(s.Details) > len(s.others) }
+
+// NotesField is the payload field with the sender's own words.
+const NotesField = "notes"
+
+// MayHaveNote reports whether an update has a note, or too many other fields to tell.
+func MayHaveNote(s *Statement) bool {
+	return IsUpdate(s.Event.Type) && (s.Keep || HasFact(s.Details, DetailPrefix+Hash(s.Event.Type+" "+NotesField)))
+}

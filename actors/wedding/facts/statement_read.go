@@ -25,10 +25,12 @@ const maxDetails = 8
 func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.Stamp = ev.Stamp()
 	s.Channel = ev.Channel
+	s.Copies = ev.Copies
 	s.Keep = !IsUpdate(ev.Type)
 	s.Event = event.Cause{ID: ev.ID, Type: ev.Type}
 	intent, disputed := ev.OwnIntent(), s.Stamp
 	disputed.At = DissentAt
+	s.PassedOn = intent.Cause != nil
 	s.Approved = intent.Approved
 	s.Person = intent.Person
 	s.Confirm = intent.Confirm
@@ -61,7 +63,14 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.Facts = slices.DeleteFunc(s.Facts, func(f event.Fact) bool { return s.Problems[f.Name] != "" })
 	for i, f := range s.Facts {
 		stamp, repeated := intent.Repeats[f.Name]
+		if s.PassedOn { // a pending delivery is known by the position of its newest value
+			stamp.Seq = ev.Seq
+		}
+		if stamp == (event.Stamp{}) && FollowsAnother(f.Name) { // it changes with this event, which does not set it
+			stamp = event.Stamp{At: s.Stamp.At, Accepted: s.Stamp.Accepted}
+		}
 		switch {
+		case s.PassedOn && stamp == s.Stamp: // it repeats the cause, so it is news to the recipients
 		case repeated:
 			s.Facts[i].Stamp, s.Repeated = stamp, append(s.Repeated, f.Name)
 		case !intent.Approved && !Owns(owners, f.Name, s.Source):
@@ -74,7 +83,7 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 		s.demoteToContext()
 	}
 	s.Engages = len(s.Facts) > 0 && IsUpdate(ev.Type) && !IsCancellation(ev.Type)
-	if !s.Keep && (len(s.Facts) > 0 || !IsBlank(payload["notes"])) {
+	if !s.Keep && (len(s.Facts) > 0 || !IsBlank(payload[NotesField])) {
 		s.readDetails(ev.Type, payload)
 	}
 }

@@ -13,6 +13,9 @@ var updates = []string{
 	event.TypeCapacityChanged, event.TypeSetupChanged, event.TypeEventDetails,
 }
 
+// UpdateTypes returns the types for which IsUpdate is true.
+func UpdateTypes() []string { return slices.Clone(updates) }
+
 // IsUpdate reports whether events of a type only report a state, which a newer event can replace.
 func IsUpdate(eventType string) bool { return slices.Contains(updates, eventType) }
 

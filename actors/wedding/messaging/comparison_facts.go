@@ -34,7 +34,11 @@ func (cp *comparison) factState(r *tracking.Recipient, name string) outreach.Fac
 	if mayRide && cp.isAddressee(r) && !routed {
 		state.Rewritten = cp.messenger.Filter.Rewrites(cp.senders(), r.Address, name, cp.previous(r, name))
 	}
-	state.Ready = cp.messenger.Recent.readyAt(cp.brief.Roles, r, name)
+	roles := cp.brief.Roles
+	state.Kept = len(roles) == 0 && cp.messenger.Tracker.KeepsTrue(r, name) // a participant decides that with Notify
+	if len(roles) > 0 && roles[0].Joined.Before(cp.messenger.Snapshot.Changed) && (movesWithDelay(name) || len(r.Delivered) == 0) {
+		state.Ready = cp.messenger.delayDue()
+	}
 	return state
 }
 

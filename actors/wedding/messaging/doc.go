@@ -4,7 +4,7 @@
 // and package outreach decides what follows:
 //
 //	Messenger.Route            whether a routed event needs a message
-//	Messenger.BringUpToDate    which messages no event has brought
+//	Messenger.BringUpToDate    which introductions and repairs are due
 //	Messenger.Content          what a message says when it is sent
 //
 // The [Table] shows the same comparison to the planner, and the [Reminder] asks those who have not answered. Whatever must be sent

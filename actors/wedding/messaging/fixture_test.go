@@ -36,7 +36,7 @@ type fixture struct {
 	notices    []messaging.Notice
 	lastNotice uint64
 	remarks    []*answers.Remark
-	unsettled  []*messaging.UnsettledChange
+	adjusting  messaging.Adjustments
 
 	policy  messaging.Reminders
 	methods map[string][]tracking.Method // by participant
@@ -79,13 +79,16 @@ func (s *fixture) messenger() *messaging.Messenger {
 	return &messaging.Messenger{
 		Queue: queue, Sequence: new(int), Snapshot: sn, Facts: sn.Facts, Team: sn.Team,
 		Recipients: &s.recipients, Tracker: tracker, Filter: filter, People: &s.people, Book: book,
-		Recent: &messaging.RecentChanges{List: &s.unsettled, Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Tracker: tracker, Filter: filter},
+		Channels: s, Adjusting: &s.adjusting,
 		Table: &messaging.Table{
 			Snapshot: sn, Facts: sn.Facts, Team: sn.Team,
 			Recipients: &s.recipients, Tracker: tracker, People: &s.people, Remarks: remarks, Book: book,
 		},
 	}
 }
+
+// Underway implements messaging.Channels.
+func (*fixture) Underway([]*team.Participant, time.Time) bool { return false }
 
 func (s *fixture) reminder() *messaging.Reminder {
 	return &messaging.Reminder{Messenger: s.messenger()}

@@ -44,6 +44,18 @@ func (cp *comparison) addChanges(content *MessageContent, r *tracking.Recipient,
 	if sum.Sheet != nil && facts.HasFact(content.Facts, facts.Schedule) {
 		sum.Sheet.Listed = true
 	}
+	if cp.reintroduces(r, c, changed) {
+		sum.Occasion = event.Introduction
+	}
+}
+
+// reintroduces reports whether a pending introduction only repeats what a recipient has, as after a restore's review.
+func (cp *comparison) reintroduces(r *tracking.Recipient, c event.Content, changed []string) bool {
+	own := tracking.PendingOf(r, c)
+	if own == nil || own.Kind != outreach.Introduction || len(changed) == 0 {
+		return false
+	}
+	return !slices.ContainsFunc(changed, func(name string) bool { return !cp.messenger.Tracker.IsCurrentAt(cp.brief, r, name) })
 }
 
 // onlyLosesTimes reports whether a recipient's items differ only because the wedding has been postponed.

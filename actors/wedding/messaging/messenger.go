@@ -1,6 +1,8 @@
 package messaging
 
 import (
+	"time"
+
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/brief"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
@@ -12,9 +14,10 @@ import (
 // Messenger creates the messages that bring people and systems up to date, writes their content, and notes their results. All
 // fields are required.
 type Messenger struct {
-	Queue    Queue
-	Recent   *RecentChanges
-	Sequence *int // the wedding's, for iCalendar
+	Queue     Queue
+	Channels  Channels
+	Adjusting *Adjustments
+	Sequence  *int // the wedding's, for iCalendar
 
 	Snapshot   *brief.Snapshot
 	Facts      facts.Set
@@ -25,4 +28,10 @@ type Messenger struct {
 	People     *answers.People
 	Book       *answers.Book
 	Table      *Table
+}
+
+// Channels knows which changes have yet to be routed.
+type Channels interface {
+	// Underway reports whether an event may still bring a change to a person with the given roles, who may have none.
+	Underway(roles []*team.Participant, now time.Time) bool
 }

@@ -21,22 +21,12 @@ func (ms *Messenger) updateNews(r *tracking.Recipient, u *Update, now time.Time)
 	if u.Occasion == event.CalendarOnly || !rehired && !slices.ContainsFunc(u.Facts, unsent) {
 		return nil
 	}
-	news := &event.News{Since: now.UTC()}
-	p := ms.Team.ParticipantOf(r.Owner)
-	for _, c := range ms.Recent.missedChanges(r, u.Facts...) {
-		if p != nil && p.Joined.After(c.Accepted) {
-			continue
-		}
-		since := c.Accepted
-		if c.isDelay() { // it has waited for further adjustments on purpose
-			since = c.Due
-		}
-		news.Since = times.Earlier(news.Since, since)
-		if c.Event.ID != "" {
-			news.Causes = append(news.Causes, c.Event)
-		}
+	p, due := ms.Team.ParticipantOf(r.Owner), ms.delayDue()
+	if p == nil || due.IsZero() || !p.Joined.Before(ms.Adjusting.First) || !slices.ContainsFunc(u.Facts, movesWithDelay) {
+		return &event.News{Since: now.UTC()}
 	}
-	return news
+	// The wait for further adjustments is intended, so it is no latency.
+	return &event.News{Since: times.Earlier(now, due).UTC(), Causes: slices.Clone(ms.Adjusting.Causes)}
 }
 
 // reminderNews returns what is new in a reminder, or nil. A reminder is news only if the person lacks a value that has never been sent

@@ -43,6 +43,18 @@ func (ms *Messenger) isNeeded(r *tracking.Recipient) bool {
 	return ms.Facts.Status() != facts.Cancelled && ms.Snapshot.Admits(r.Owner) && !ms.Snapshot.Withdrawn(r.Owner)
 }
 
+// RejectProposal sends the wedding's value of a fact to the systems that have proposed another. The fact must have a proposal.
+func (ms *Messenger) RejectProposal(dir reach.Directory, name string, now time.Time) {
+	for _, r := range *ms.Recipients {
+		if r.Personal || !ms.Snapshot.Admits(r.Owner) {
+			continue
+		}
+		if m, ok := dir.Describe(r.Address); ok && ms.system(r).RejectProposal(name) {
+			ms.updateSystem(ms.Filter.RolesAt(r), m, anyNew, now)
+		}
+	}
+}
+
 // acceptOmissions notes that the planner has seen the changes that a system's record cannot take.
 func (ms *Messenger) acceptOmissions(r *tracking.Recipient) {
 	for name := range r.Record.Baseline {

@@ -24,41 +24,11 @@ const (
 	everything               // all facts, also those that the system's user has edited
 )
 
-// updateSystems adds the notices that bring one person's systems up to date. It reports whether they must be compared again once a
-// change has settled.
-func (ms *Messenger) updateSystems(roles []*team.Participant, systems []tracking.Method, now time.Time) (again bool) {
-	unsettled := now.Before(ms.Recent.settledAt()) && roles[0].Joined.Before(ms.Snapshot.Changed)
-	waits := unsettled && !ms.overdue(roles, systems, now)
-	if waits && ms.Snapshot.Itemized() { // the schedule is implied, but may be about to be routed
-		return true
-	}
-	for _, m := range systems {
-		how := ms.scopeOf(roles, m)
-		switch {
-		case ms.Queue.Crowded():
-		case !waits:
-			ms.updateSystem(roles, m, how, now)
-		case !m.Calendar:
-			ms.updateSystem(roles, m, onlyImplied, now)
-		}
-		again = again || waits && how == anyNew
-	}
-	return again || waits && ms.Filter.Keeps(roles...)
-}
-
-// lackNothing reports whether a person has systems, and every fact has been routed to each. One that keeps a record is always
-// compared in full.
-func (ms *Messenger) lackNothing(roles []*team.Participant, systems []tracking.Method) bool {
-	return len(systems) > 0 && !slices.ContainsFunc(systems, func(m tracking.Method) bool {
-		return m.Destination != "" || len(ms.differences(roles, ms.Recipients.RecipientAt(roles, m), ms.scopeOf(roles, m))) > 0
-	})
-}
-
 // systemLags reports whether an update is due at a system.
 func (ms *Messenger) systemLags(r *tracking.Recipient) bool {
 	p, how := ms.Team.ParticipantOf(r.Owner), onlyImplied
 	if p == nil {
-		return false
+		return ms.isOther(r) && ms.lacksKept(r)
 	}
 	drifted := func(name string) bool { return ms.Tracker.Drifted(r, name) }
 	if ms.Filter.Keeps(p) {
@@ -102,8 +72,24 @@ func (ms *Messenger) differences(roles []*team.Participant, r *tracking.Recipien
 			names = append(names, name)
 		}
 	}
-	if !told && !slices.Contains(names, ms.Facts.StartFact()) && !slices.Contains(names, facts.Place) {
-		return nil // it is too early to introduce the wedding
+	if !told {
+		return ms.introduction(roles, r, names, how)
+	}
+	return names
+}
+
+// introduction returns the facts that introduce the wedding to a system. names has those whose usual events its mappings take.
+func (ms *Messenger) introduction(roles []*team.Participant, r *tracking.Recipient, names []string, how scope) []string {
+	start := ms.Facts.StartFact()
+	switch {
+	case slices.Contains(names, start), slices.Contains(names, facts.Place):
+		return names
+	case how == onlyImplied, ms.Facts.Start().IsZero(), ms.Snapshot.Released(roles), len(r.Failures) > 0:
+		return nil // it is too early, or too late
+	}
+	dated := []string{start, facts.Status} // these make a wedding.date_changed
+	if ms.Filter.Routes(roles, r.Address, ms.Snapshot.AnnounceCurrent(dated, nil)[0]) {
+		return append(names, dated...)
 	}
 	return names
 }
@@ -207,22 +193,4 @@ func (ms *Messenger) systemRow(dir Directory, id string) (roles []*team.Particip
 		return roles, row.Methods[0], true
 	}
 	return nil, m, false
-}
-
-// overdue reports whether some systems must be brought up to date although the wedding is still changing. That is so if one
-// change is due, and they lack anything other than the later ones, whose events may still be on their way.
-func (ms *Messenger) overdue(roles []*team.Participant, systems []tracking.Method, now time.Time) bool {
-	due := func(c *UnsettledChange) bool { return !c.Due.After(now) }
-	if !slices.ContainsFunc(*ms.Recent.List, due) {
-		return false
-	}
-	for _, m := range systems {
-		r := ms.Recipients.RecipientAt(roles, m)
-		for _, name := range ms.differences(roles, r, ms.scopeOf(roles, m)) {
-			if missed := ms.Recent.missedChanges(r, name); len(missed) == 0 || slices.ContainsFunc(missed, due) {
-				return true
-			}
-		}
-	}
-	return false
 }

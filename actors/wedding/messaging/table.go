@@ -81,6 +81,7 @@ func (tb *Table) Rows(dir Directory) []Row {
 			}
 		}
 	}
+	tb.markUnverified(rows)
 	tb.flagSentAway(dir, rows)
 	slices.SortStableFunc(rows, func(a, b Row) int {
 		return cmp.Or(b.urgency()-a.urgency(), tracking.Rank(a.State)-tracking.Rank(b.State), cmp.Compare(a.Kind, b.Kind))

@@ -11,6 +11,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
+// addressWait is how long a participant's address may follow a booking or a change, before the participant counts as unreachable.
+const addressWait = 2 * time.Second
+
 // Unreachable reports whether nothing can be sent to a person. Systems count only if the person has no address.
 func Unreachable(methods []tracking.Method) bool {
 	hasAddress := slices.ContainsFunc(methods, func(m tracking.Method) bool { return m.Kind != tracking.KindSystem })
@@ -33,8 +36,7 @@ func (ms *Messenger) noteUnreachable(
 	if p := ms.People.Get(row.Person); p != nil && p.Missed == question || !ms.lacksUnsent(row) {
 		return time.Time{}
 	}
-	// An event may still be routed to the person, and the address may follow the booking.
-	for _, ready := range []time.Time{ms.Recent.settledAt(), roles[0].Joined.Add(SettleFor)} {
+	for _, ready := range []time.Time{ms.delayDue(), ms.Snapshot.Changed.Add(addressWait), roles[0].Joined.Add(addressWait)} {
 		if ready.After(now) {
 			return ready
 		}

@@ -14,19 +14,19 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
-// Update is a message that no event was routed for. It closes the gap between a recipient and the wedding.
+// Update is a message that no event was routed for. It introduces the wedding to a recipient, or repairs what the recipient has.
 type Update struct {
 	Occasion event.Occasion    `json:"occasion"`
 	Facts    []string          `json:"facts"`
 	Seq      uint64            `json:"seq,omitempty"`     // identifies its entry among the recipient's pending deliveries
-	Notes    []event.Fact      `json:"notes,omitempty"`   // see RecentChanges.missedNotes
+	Notes    []event.Fact      `json:"notes,omitempty"`   // only release 1.8 has set them; each refers to an event with a note
 	Removed  *team.Participant `json:"removed,omitempty"` // for a removal
 	Job      *DuplicateJob     `json:"job,omitempty"`     // for a removal from only a duplicate
 	Bulk     bool              `json:"bulk,omitempty"`    // an import or a system's new URL has caused it
 }
 
-// BringUpToDate adds a notice for each address and system of a participant that differs from the wedding. It returns
-// when it must be called again, or zero.
+// BringUpToDate adds a notice for each address and system that differs from the wedding. It returns when it must be called again, or
+// zero. It leaves out those to whom a change is still underway, so it must also be called once that has been routed.
 func (ms *Messenger) BringUpToDate(dir reach.Directory, now time.Time) (next time.Time) {
 	waiting := false
 	switch {
@@ -49,49 +49,33 @@ func (ms *Messenger) BringUpToDate(dir reach.Directory, now time.Time) (next tim
 		ms.correctOthers(dir, now)
 		ms.followMovedSystems(dir, now)
 	}
-	switch {
+	switch due := ms.delayDue(); {
 	case ms.Queue.Crowded(): // the wedding is woken again once the notices are sent
-	case waiting:
-		next = times.Earlier(next, ms.Recent.settle(now))
-	default:
-		*ms.Recent.List = nil
+	case !waiting:
+		*ms.Adjusting = Adjustments{}
+	case due.After(now):
+		next = times.Earlier(next, due)
 	}
 	return next
 }
 
-// updatePerson adds the notices that bring one participant up to date. It reports whether the person must be compared again once a
-// change has settled.
+// updatePerson adds the notices that bring one participant up to date. It reports whether the person must be compared again, once a
+// change has been routed or a delay is due.
 func (ms *Messenger) updatePerson(dir reach.Directory, roles []*team.Participant, methods []tracking.Method, now time.Time) (again bool) {
 	ms.Tracker.CompleteLoad(roles, methods)
 	ms.distrustReplaced(dir, roles, methods, now)
-	recipients := ms.Recipients.RecipientsAt(roles, methods)
-	if len(recipients) > 0 {
+	if roles[0].Joined.Before(ms.Snapshot.Changed) && ms.Channels.Underway(roles, now) {
+		return true
+	}
+	if recipients := ms.Recipients.RecipientsAt(roles, methods); len(recipients) > 0 {
 		again = ms.writeTo(ms.Snapshot.Brief(team.KeyOf(roles)), recipients, methods, now)
 	}
-	systems := collect.Filter(methods, func(m tracking.Method) bool { return m.Kind == tracking.KindSystem && m.Unreachable == "" })
-	if len(recipients) == 0 && ms.lackNothing(roles, systems) {
-		return false
-	}
-	unreached := func(r *tracking.Recipient) bool {
-		return len(r.Pending) > 0 || r.DeliveredAt.Before(ms.Snapshot.Changed)
-	}
-	if len(systems) == 0 && len(recipients) > 0 && !slices.ContainsFunc(recipients, unreached) { // the change has settled for the person
-		return again
-	}
-	return ms.updateSystems(roles, systems, now) || again
-}
-
-// correctOthers sends corrections, and nothing else, to the people who are not participants, such as the couple.
-func (ms *Messenger) correctOthers(dir reach.Directory, now time.Time) {
-	for _, r := range *ms.Recipients {
-		other := r.Personal && ms.Team.ParticipantOf(r.Owner) == nil && ms.Snapshot.Admits(r.Owner)
-		if !other || !ms.Tracker.InDoubt(r) {
-			continue
-		}
-		if m, ok := dir.Describe(r.Address); ok {
-			ms.writeTo(ms.Tracker.BriefAt(r), []*tracking.Recipient{r}, []tracking.Method{m}, now)
+	for _, m := range methods {
+		if m.Kind == tracking.KindSystem && m.Unreachable == "" && !ms.Queue.Crowded() {
+			ms.updateSystem(roles, m, ms.scopeOf(roles, m), now)
 		}
 	}
+	return again
 }
 
 // Lags reports whether [Messenger.BringUpToDate] may have something to send, now that a recipient's deliveries have finished.
@@ -109,7 +93,7 @@ func (ms *Messenger) Lags(r *tracking.Recipient) bool {
 func (ms *Messenger) notifyUpdate(r *tracking.Recipient, key string, occasion event.Occasion, names []string, now time.Time) event.Content {
 	c := ms.Tracker.ContentOf(r, names)
 	c.Correction = UpdateKey(*ms.Queue.Last + 1)
-	u := &Update{Occasion: occasion, Facts: names, Seq: facts.NewestStamp(c).Seq, Notes: ms.Recent.missedNotes(r, names)}
+	u := &Update{Occasion: occasion, Facts: names, Seq: facts.NewestStamp(c).Seq}
 	ms.Queue.Add(Notice{Kind: NoticeUpdate, Person: key, To: r.Address, At: now, Update: u, News: ms.updateNews(r, u, now)})
 	return c
 }

@@ -142,7 +142,7 @@ func (p *Person) neglected(a *Address, fact int) bool {
 func (p *Person) unprompted(a *Address, fact int) bool {
 	f := p.Facts[fact]
 	switch {
-	case p.Kept, f.Delayed, a.Facts[fact].State == Unsure:
+	case p.Kept, a.Facts[fact].Kept, f.Delayed, a.Facts[fact].State == Unsure:
 		return true
 	case f.Implied && p.expects(a):
 		return true

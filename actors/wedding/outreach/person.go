@@ -61,12 +61,13 @@ type FactState struct {
 	Overtaken bool // a later message to another of the person's addresses has said something else
 
 	Wanted    bool      // the fact concerns the person, and the mappings let it through to the address
+	Kept      bool      // the address has been told about the wedding, so it gets this fact even if no event is routed
 	Rewritten bool      // its mapping replaces the value, which a message about other facts would not
 	Minor     bool      // the difference is not worth a message
 	Named     bool      // a pending message at the address is about the fact
 	Waiting   bool      // a pending message at the address is about its current value
 	Failed    bool      // a message with its current value did not arrive
-	Ready     time.Time // until then, an event about the change may still be routed to the address
+	Ready     time.Time // until then, the planner may still adjust the delay
 }
 
 // State says how a told value relates to the current one.

@@ -62,10 +62,7 @@ func (fl *Filter) RolesAt(r *tracking.Recipient) []*team.Participant {
 	if p := fl.Team.ParticipantOf(r.Owner); p != nil {
 		return fl.Team.ParticipantsOf(p.PersonKey())
 	}
-	if r.Owner.Couple() != "" { // the wedding lists their channel only after an event there
-		return []*team.Participant{{Channels: fl.Snapshot.Couple().Channels}}
-	}
-	return []*team.Participant{{}}
+	return []*team.Participant{{Channels: fl.Snapshot.Couple().Channels}} // the wedding lists them only after the product has used them
 }
 
 // Passes reports whether the mappings let a fact through to an address that has the given value of it.

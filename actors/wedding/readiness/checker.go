@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding/answers"
 	"github.com/wedsync/wedsync/actors/wedding/brief"
+	"github.com/wedsync/wedsync/actors/wedding/fact"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
 	"github.com/wedsync/wedsync/actors/wedding/runsheet"
@@ -51,6 +52,12 @@ type Readiness struct {
 	dates   map[string][]string // by person, the days on which they are
 }
 
+// Unchecked describes a wedding whose details have not been read. If zone is empty, the offset of its start counts.
+func Unchecked(id, couple, start, zone string) *Readiness {
+	location := cmp.Or(fact.Location(zone), facts.ParseMoment(start).Location())
+	return &Readiness{ID: id, Couple: couple, Start: start, Status: facts.Planned, zone: location}
+}
+
 // Day returns the local date under which the wedding is listed.
 func (r *Readiness) Day() string { return facts.DateOf(cmp.Or(r.MovedFrom, r.Start)) }
 
@@ -59,21 +66,24 @@ func (r *Readiness) DaysUntil(date string, now time.Time) int {
 	return facts.DaysUntil(facts.ParseMoment(date), now.In(cmp.Or(r.zone, time.UTC)))
 }
 
+// outline returns what identifies the wedding in a list.
+func (ck *Checker) outline() *Readiness {
+	return &Readiness{
+		ID:     ck.Snapshot.ID,
+		Couple: ck.Facts[facts.Couple].Current().Value,
+		Start:  ck.Facts.Start().Text,
+		Place:  ck.Facts.Location(),
+		Status: ck.Facts.Status(),
+		zone:   runsheet.Zone(ck.Facts),
+	}
+}
+
 // Readiness checks the wedding. stalled returns why an integration does not send, such as "paused", or "". The result
 // is nil for a cancelled wedding if everybody knows about the cancellation.
 func (ck *Checker) Readiness(dir messaging.Directory, stalled func(integration string) string) *Readiness {
-	r := &Readiness{
-		ID:        ck.Snapshot.ID,
-		Couple:    ck.Facts[facts.Couple].Current().Value,
-		Start:     ck.Facts.Start().Text,
-		Place:     ck.Facts.Location(),
-		Status:    ck.Facts.Status(),
-		Postponed: ck.Facts.Postponed(),
-		Version:   ck.Snapshot.Version,
-		Problems:  slices.Clone(ck.Review),
-		zone:      runsheet.Zone(ck.Facts),
-		dates:     map[string][]string{},
-	}
+	r := ck.outline()
+	r.Postponed, r.Version = ck.Facts.Postponed(), ck.Snapshot.Version
+	r.Problems, r.dates = slices.Clone(ck.Review), map[string][]string{}
 	if ck.Snapshot.Sheets != nil && len(ck.Snapshot.Sheets.Days) > 0 && slices.Min(ck.Snapshot.Sheets.Days) < r.Day() {
 		r.FirstDay = slices.Min(ck.Snapshot.Sheets.Days)
 	}
@@ -162,6 +172,21 @@ func (r *Readiness) count(row *messaging.Row, cancelled bool) {
 	if !cancelled && row.State != tracking.Declined && row.State != tracking.BookingCancelled {
 		r.working = append(r.working, row)
 	}
+}
+
+// Listing checks the wedding for a list that includes past and cancelled weddings, so it never returns nil. Problems is nil if the
+// wedding is over, or if everybody knows that it is cancelled.
+func (ck *Checker) Listing(dir messaging.Directory, now time.Time) *Readiness {
+	r := ck.Readiness(dir, func(string) string { return "" })
+	if r == nil {
+		return ck.outline()
+	}
+	if !ck.Snapshot.Over(now) {
+		return r
+	}
+	past := ck.outline()
+	past.People, past.Confirmed = r.People, r.Confirmed
+	return past
 }
 
 // Attention checks the wedding, and keeps only the findings that need the planner. Once the wedding is over, those are its unread

@@ -132,3 +132,21 @@ func TestFindings(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUncheckedWeddingCountsDaysWhereItTakesPlace(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2027, 2, 6, 20, 0, 0, 0, time.UTC)
+	for _, c := range []struct {
+		start, zone string
+		want        int
+	}{
+		{"2027-02-06", "", 0},
+		{"2027-02-06", "Pacific/Auckland", -1},
+		{"2027-02-06T15:00:00+13:00", "", -1},
+		{"2027-02-07T15:00:00-10:00", "", 1},
+	} {
+		if r := readiness.Unchecked("w1", "Ida & Bo", c.start, c.zone); r.DaysUntil(r.Day(), now) != c.want {
+			t.Errorf("%s %s is in %d days, want %d", c.start, c.zone, r.DaysUntil(r.Day(), now), c.want)
+		}
+	}
+}

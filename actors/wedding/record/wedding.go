@@ -64,6 +64,7 @@ type Wedding struct {
 	ID     string
 	Key    string   // identifies the record for good. No other wedding has it, in any capitalization
 	Keys   []string // identify the wedding and its former duplicates for good, the main one first
+	Couple string   // the ID by which vendors know the couple, or "" if the wedding is gone
 	Status Status
 	Marked bool // the record may have the mark of an earlier status
 	// Unwritten is set until a write to the system is known to have succeeded.
@@ -100,6 +101,11 @@ type Wedding struct {
 	Reported bool
 	// Released is set for a Booking whose own webhook is the only reason for the status Cancelled. It needs no mark.
 	Released bool
+
+	// State is set by an adapter whose request also describes its event, for example by a timestamp. It has the rest of the request.
+	State []byte
+	// HasMessage is set by an adapter if the request has more to say than the wedding's state, such as a note.
+	HasMessage bool
 
 	// Found is set by a Booking that has read its record.
 	Found *Reading

@@ -92,7 +92,7 @@ func (s System) noteEdits(w *tracking.Written, now time.Time) (edits []string) {
 }
 
 // NoteProposals notes that the record has the values that its system has proposed in a statement. They stay there until the wedding
-// changes, or the planner overrules them.
+// changes, or the planner dismisses or overrules them.
 func (s System) NoteProposals(stamp event.Stamp) {
 	fs := s.Snapshot.Facts
 	for _, d := range fact.All() {
@@ -114,6 +114,20 @@ func (s System) OverruleEdits() {
 		}
 		delete(s.Recipient.Failures, name)
 	}
+}
+
+// RejectProposal makes the wedding's value of a fact due again, and reports whether the system has another that its user has entered.
+func (s System) RejectProposal(name string) bool {
+	r, current := s.Recipient, s.current(name)
+	if proposal := s.Snapshot.Facts[name].Dissent; name == facts.Status && proposal.Source == s.source() && len(r.Delivered) > 0 {
+		tracking.NoteEdited(r, current, proposal.Value) // NoteProposals knows only the facts that have a field
+	}
+	if r.Failures[current.Name].Reason != record.ReasonEdited {
+		return false
+	}
+	delete(r.Failures, current.Name)
+	r.Updated = "" // the same update is now worth repeating
+	return true
 }
 
 // sameInRecord reports whether a booking's value stands for the wedding's. A booking has no seconds.

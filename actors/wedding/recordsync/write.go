@@ -129,6 +129,24 @@ func (s System) fillStatus(w *record.Wedding, r Request, b *brief.Brief) (writte
 	return written
 }
 
+// Has reports whether the record is sure to have the values of a write, and its user has entered no others.
+func (s System) Has(w *tracking.Written) bool {
+	r := s.Recipient
+	for _, f := range w.Facts {
+		if w.Omitted[f.Name] != "" {
+			continue
+		}
+		delivered, known := r.Delivered[f.Name]
+		if !known || !facts.Same(f.Name, delivered.Value, f.Value) || tracking.IsUnsure(r, f.Name) {
+			return false
+		}
+		if stated, ok := r.Record.Stated[f.Name]; ok && stated != facts.ValueID(f.Name, f.Value) {
+			return false
+		}
+	}
+	return true
+}
+
 // Compare sets w.Earlier for a booking, after Fill. accepted is the time of the delivery's event. It returns the times with which the
 // booking's hours are about to be compared, or nil if they are left alone.
 func (s System) Compare(w *record.Wedding, accepted time.Time) *tracking.Comparison {

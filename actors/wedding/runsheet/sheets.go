@@ -197,7 +197,7 @@ func basisOf(fs facts.Set, tm team.Team, parts []string) string {
 	for _, name := range append(parts, facts.Start, facts.Date, facts.TimeZone) {
 		c := fs[name].Current()
 		text = fmt.Append(text, name, c.Stamp.At, c.Stamp.Accepted, c.Value)
-		if c.Partial { // a node of release 1.7 drops the mark, which changes the list's meaning
+		if c.Partial { // the mark changes the list's meaning
 			text = append(text, '+')
 		}
 		if f := fs[name]; facts.IsSchedulePart(name) { // a list may be matched to its earlier claims
@@ -247,13 +247,6 @@ func DropDigests(s *Sheets, inUse []string) {
 		use(value)
 	}
 	maps.DeleteFunc(s.Digests, func(hash, _ string) bool { return !used[hash] })
-}
-
-// ChangedIn reports whether a version of the wedding may have changed a person's items.
-func ChangedIn(s *Sheet, version uint64) bool {
-	before, known := ScheduleAt(s, version-1)
-	after, _ := ScheduleAt(s, version)
-	return !known || before != after
 }
 
 // keepFormerDays carries over the days of the participants who have been removed.

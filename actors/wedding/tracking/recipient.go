@@ -219,17 +219,6 @@ func ValuesOf(r *Recipient) map[string]string {
 	return values
 }
 
-// LastSent returns the latest Stamp.Accepted of a fact's delivered, failed and pending values.
-func LastSent(r *Recipient, name string) int64 {
-	last := max(r.Delivered[name].Stamp.Accepted, r.Failures[name].Stamp.Accepted)
-	for _, p := range r.Pending {
-		if slices.Contains(p.Facts, name) {
-			last = max(last, p.Stamp.Accepted)
-		}
-	}
-	return last
-}
-
 // HasDeadLetter reports whether a value has failed for good. One of its attempts may have arrived without a response.
 func HasDeadLetter(r *Recipient) bool {
 	for _, f := range r.Failures {

@@ -229,8 +229,8 @@ func (cp *Copier) BackupUnused(ctx context.Context, create func(file string) (io
 
 // lastWrites returns the last sequences of the events and of the leases.
 func (cp *Copier) lastWrites(ctx context.Context) (last [2]uint64, err error) {
-	if last[0], err = cp.Conns.Jet.Newest(ctx, layout.Events, ">"); err == nil {
-		last[1], err = cp.Conns.Jet.Newest(ctx, layout.StreamOf(layout.BucketShards), ">")
+	if last[0], err = cp.Conns.Jet.LastSequence(ctx, layout.Events); err == nil {
+		last[1], err = cp.Conns.Jet.LastSequence(ctx, layout.StreamOf(layout.BucketShards))
 	}
 	return last, cp.Conns.Fail("checking that the log is not in use", err)
 }

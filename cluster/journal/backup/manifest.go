@@ -35,6 +35,14 @@ type Manifest struct {
 // AllStreams returns every stream of the backup.
 func (m Manifest) AllStreams() []BackedUpStream { return slices.Concat(m.Weddings, m.Streams) }
 
+// LogBytes returns the size of the restored log.
+func (m Manifest) LogBytes() (size int64) {
+	for _, s := range m.AllStreams() {
+		size += int64(s.State.Bytes)
+	}
+	return size
+}
+
 // BackedUpStream describes one stream in a backup. Each stream is a JetStream snapshot in its own file.
 type BackedUpStream struct {
 	Name   string              `json:"name"`

@@ -29,13 +29,18 @@ type Source struct {
 	UsedSince bool
 }
 
-// Check verifies the manifest and the checksum of every file.
-func (from Source) Check() (Manifest, error) {
+// Manifest returns the backup's manifest.
+func (from Source) Manifest() (Manifest, error) {
 	data, err := from.read(ManifestFile)
 	if err != nil {
 		return Manifest{}, fmt.Errorf("%w: the backup is missing or incomplete: %w", logerr.ErrForeign, err)
 	}
-	m, err := ParseManifest(data)
+	return ParseManifest(data)
+}
+
+// Check verifies the manifest and the checksum of every file.
+func (from Source) Check() (Manifest, error) {
+	m, err := from.Manifest()
 	if err != nil {
 		return m, err
 	}

@@ -60,16 +60,38 @@ func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, kno
 
 // AppendedSince returns the sequence of the channel's first event with the given id since a time, or 0.
 func (s *Set) AppendedSince(ctx context.Context, channel, id string, since time.Time) (seq uint64, err error) {
-	return s.AppendedBetween(ctx, channel, id, since, time.Now().Add(claimMargin))
+	from, err := s.Jet.Since(ctx, layout.Events, ">", since)
+	if err != nil {
+		return 0, err
+	}
+	return s.findEvent(ctx, channel, id, from, time.Now().Add(claimMargin))
 }
 
-// AppendedBetween is like AppendedSince, but may leave out the events after until.
-func (s *Set) AppendedBetween(ctx context.Context, channel, id string, since, until time.Time) (seq uint64, err error) {
+// Lacking returns those of some channels that have no event with the given id since a time. It may overlook the events after until.
+func (s *Set) Lacking(ctx context.Context, channels []string, id string, since, until time.Time) (lacking []string, err error) {
+	from, err := s.Jet.Since(ctx, layout.Events, ">", since)
+	if err != nil {
+		return nil, err
+	}
+	for _, channel := range channels {
+		seq, err := s.findEvent(ctx, channel, id, from, until)
+		if err != nil {
+			return nil, err
+		}
+		if seq == 0 {
+			lacking = append(lacking, channel)
+		}
+	}
+	return lacking, nil
+}
+
+// findEvent returns the sequence of the channel's first event with the given id, or 0. It searches from the sequence next, unless
+// that is 0, and stops soon after until.
+func (s *Set) findEvent(ctx context.Context, channel, id string, next uint64, until time.Time) (seq uint64, err error) {
 	const page = 64
 	subject := s.Shards().EventSubject(channel)
-	next, err := s.Jet.Since(ctx, layout.Events, subject, since)
 	for more := next > 0; more && seq == 0 && err == nil; {
-		read, last := 0, since
+		read, last := 0, time.Time{}
 		err = s.Jet.Scan(ctx, layout.Events, subject, next-1, page, func(m *jetstream.RawStreamMsg) {
 			read++
 			next, last = m.Sequence+1, m.Time

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 )
 
@@ -81,7 +80,7 @@ func callRoll(ctx context.Context, nc *nats.Conn, subject string, found func(nod
 		return err
 	}
 	defer func() { _ = sub.Unsubscribe() }()
-	request := &nats.Msg{Subject: subject, Reply: inbox + ".node", Header: nats.Header{server.MsgTraceDest: {inbox + ".trace"}}}
+	request := &nats.Msg{Subject: subject, Reply: inbox + ".node", Header: nats.Header{traceDestHeader: {inbox + ".trace"}}}
 	if err := nc.PublishMsg(request); err != nil {
 		return err
 	}
@@ -112,17 +111,40 @@ type rollCall struct {
 	responses int
 }
 
+// Names and values in a trace; see msgtrace.go of nats-server.
+const (
+	traceDestHeader = "Nats-Trace-Dest"
+	traceHopHeader  = "Nats-Trace-Hop"
+	egressType      = "eg" // the server has passed the message on
+	clientKind      = 0    // to a client, and not to another server
+)
+
+// traceEvent is one server's report on a traced message.
+type traceEvent struct {
+	Request struct {
+		Header nats.Header `json:"header"`
+	} `json:"request"`
+	Events []struct {
+		Type         string `json:"type"`
+		Kind         int    `json:"kind"`
+		Hop          string `json:"hop"`
+		Subscription string `json:"sub"`
+		Error        string `json:"error"`
+	} `json:"events"`
+}
+
 // trace counts one server's trace event, and the messages that the event announces.
 func (c *rollCall) trace(data []byte) error {
-	var e server.MsgTraceEvent
+	var e traceEvent
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
-	c.hops[nats.Header(e.Request.Header).Get(server.MsgTraceHop)]--
-	for _, to := range e.Egresses() {
+	c.hops[e.Request.Header.Get(traceHopHeader)]--
+	for _, to := range e.Events {
 		switch {
+		case to.Type != egressType:
 		case to.Error != "": // not passed on, for example because the subscription has just ended
-		case to.Kind != server.CLIENT:
+		case to.Kind != clientKind:
 			c.hops[to.Hop]++
 		case to.Subscription == c.subject: // a wildcard subscriber is not a node
 			c.responses++

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -184,7 +186,7 @@ func (st *Store) Synced(ctx context.Context, integration, syncID string) ([]Sync
 	if err := errors.Join(event.CheckID(integration), event.CheckID(syncID)); err != nil {
 		return nil, err
 	}
-	var found []Synced
+	found := map[string]Synced{} // by subject, because a scan can return a result and then its replacement
 	subject := "$KV." + layout.BucketSyncs + "." + integration + "." + syncID + ".*"
 	err := st.Jet.Scan(ctx, layout.StreamOf(layout.BucketSyncs), subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
 		s, err := decodeSynced(m.Data)
@@ -192,9 +194,9 @@ func (st *Store) Synced(ctx context.Context, integration, syncID string) ([]Sync
 			st.Jet.Undecodable(layout.StreamOf(layout.BucketSyncs), m.Sequence, m.Subject, err)
 			return
 		}
-		found = append(found, s)
+		found[m.Subject] = s
 	})
-	return found, st.Jet.Fail("reading the sync "+syncID, err)
+	return slices.Collect(maps.Values(found)), st.Jet.Fail("reading the sync "+syncID, err)
 }
 
 func decodeSynced(data []byte) (Synced, error) {

@@ -82,9 +82,7 @@ func (er *Eraser) Erase(ctx context.Context, s Selection, only bool) (Erased, er
 		count                 *int
 		selects               func(seq uint64, data []byte) bool
 	}{
-		{layout.Work, "dl.>", "deliveries", &e.Deliveries, s.work},
-		{layout.Work, "park.>", "deliveries", &e.Deliveries, s.work},
-		{layout.Work, "wait.>", "deliveries", &e.Deliveries, s.work},
+		{layout.Work, ">", "deliveries", &e.Deliveries, s.work}, // in one scan, because deliveries move between subjects
 		{layout.Dead, "dead.>", "deadLetters", &e.DeadLetters, s.letter},
 		{layout.StreamOf(layout.BucketClients), layout.KeysOf(layout.BucketClients), "clients", &e.Clients, s.client},
 		{layout.StreamOf(layout.BucketSyncs), layout.KeysOf(layout.BucketSyncs), "clients", &e.Clients, s.client},

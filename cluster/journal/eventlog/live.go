@@ -3,7 +3,6 @@ package eventlog
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -59,13 +58,13 @@ const (
 // to the sequence upTo, which is the end of the log unless a lagging replica served the request.
 func (el *EventStore) News(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error) {
 	const doing = "checking channels for new events"
-	tip, err := el.tip(ctx)
+	tip, err := el.tip(ctx, after)
 	if err != nil {
 		return nil, after, el.cfg.Jet.Fail(doing, err)
 	}
 	newest = map[string]uint64{}
-	if tip.Seq <= after {
-		return newest, after, nil
+	if tip.Seq <= after || tip.Subject == "" {
+		return newest, max(tip.Seq, after), nil
 	}
 	upTo = tip.Seq
 	if len(channels) == 1 {
@@ -110,7 +109,7 @@ func (el *EventStore) idleSince(ctx context.Context, channel string, after uint6
 }
 
 // newsOf asks one replica for the newest event of each subject (ADR-31, multi_last), and returns the sequence up
-// to which the response is complete. The subjects include the last event's subject, so a replica that finds
+// to which the response is complete. One of the subjects has an event above after, so a replica that finds
 // nothing is lagging.
 func (el *EventStore) newsOf(ctx context.Context, subjects []string, after uint64, newest map[string]uint64) (upTo uint64, err error) {
 	body, _ := json.Marshal(map[string]any{"multi_last": subjects, "seq": after + 1, "max_bytes": newsBytes}) // numbers and strings always encode
@@ -151,13 +150,16 @@ func endOfNews(h nats.Header) (uint64, error) {
 	return jsclient.HeaderNumber(h, "Nats-UpTo-Sequence")
 }
 
-// tip returns the log's last event. If that event was deleted, it returns the last sequence with an unused
-// subject.
-func (el *EventStore) tip(ctx context.Context) (jsclient.Message, error) {
-	m, err := el.cfg.Jet.GetFromLeader(ctx, layout.Events, jsclient.Last(">"))
-	if !errors.Is(stream.KindOf(err), stream.ErrNotFound) {
+// tip returns the log's last sequence and the subject of its last event. If that event was deleted, it returns the
+// subject of another event above after, or "" if there is none.
+func (el *EventStore) tip(ctx context.Context, after uint64) (jsclient.Message, error) {
+	m, err := el.cfg.Jet.Find(ctx, layout.Events, jsclient.Last(">"))
+	if err != nil || m.Seq > 0 {
 		return m, err
 	}
-	_, last, err := el.cfg.Jet.ReadBounds(ctx, layout.Events)
-	return jsclient.Message{Subject: "ev.none", Seq: last}, err
+	last, err := el.cfg.Jet.LastSequence(ctx, layout.Events)
+	if err == nil && last > after {
+		m, err = el.cfg.Jet.Find(ctx, layout.Events, jsclient.Next(">", after+1))
+	}
+	return jsclient.Message{Subject: m.Subject, Seq: last}, err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 )
 
 // Describe describes the affected data, and names the first few files.
@@ -28,7 +29,7 @@ func Describe(found []damage.Finding) string {
 
 // Error returns an error that wraps ErrDamaged and describes the findings.
 func Error(found []damage.Finding) error {
-	return fmt.Errorf("%w: %s", damage.ErrDamaged, Describe(found))
+	return fmt.Errorf("%w: %s", logerr.ErrDamaged, Describe(found))
 }
 
 // RestoreOrSalvage is the remedy for a damaged single node.

@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -49,7 +49,7 @@ func (c *Checker) handleVerification(m *nats.Msg) {
 	if name := string(m.Data); layout.Contents[name] == "" {
 		r.Error = fmt.Sprintf("there is no stream %.40q", name)
 	} else if err := c.VerifyStream(c.Life, name); err != nil {
-		r = verifyResponse{Error: err.Error(), Damaged: errors.Is(err, damage.ErrDamaged)}
+		r = verifyResponse{Error: err.Error(), Damaged: errors.Is(err, logerr.ErrDamaged)}
 	}
 	data, _ := json.Marshal(r) // its fields always encode
 	_ = m.Respond(data)        // not every sender waits for the result
@@ -69,7 +69,7 @@ func VerifyLeader(ctx context.Context, nc *nats.Conn, info *jetstream.StreamInfo
 	case err != nil:
 		return fmt.Errorf("asking node %s to verify its files: %w", leader, err)
 	case r.Damaged:
-		return fmt.Errorf("on node %s, %w%s", leader, damage.ErrDamaged, strings.TrimPrefix(r.Error, damage.ErrDamaged.Error()))
+		return fmt.Errorf("on node %s, %w%s", leader, logerr.ErrDamaged, strings.TrimPrefix(r.Error, logerr.ErrDamaged.Error()))
 	case r.Error != "":
 		return fmt.Errorf("%w: node %s cannot verify its files: %s", stream.ErrUnavailable, leader, r.Error)
 	}

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/nats-io/nats-server/v2/server"
-
 	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -164,7 +162,7 @@ func WithFullPart(name string, err error) error {
 // IsStreamFull reports whether a write hit the size limit of its stream. Removing events would not help with the
 // other causes of ErrFull, such as the limit of a NATS account.
 func IsStreamFull(err error) bool {
-	return err != nil && strings.Contains(err.Error(), server.ErrMaxBytes.Error())
+	return err != nil && strings.Contains(err.Error(), "maximum bytes exceeded") // the server's ErrMaxBytes
 }
 
 // StreamStatus is the state of one stream. Names that start with "KV_" are buckets.

@@ -21,6 +21,8 @@ var (
 	ErrExternal  = errors.New("the log is stored on external NATS servers")
 	ErrNotEmpty  = errors.New("a log already exists")
 
+	// ErrDamaged means that files of the log have lost data.
+	ErrDamaged = errors.New("the log is damaged")
 	// ErrStopped means that the embedded log has shut itself down. It does not recover until it is opened again.
 	ErrStopped = errors.New("the log has stopped after an error of its disk")
 )

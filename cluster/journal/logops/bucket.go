@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/buckets"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -24,7 +23,7 @@ func PutJSON(ctx context.Context, b *buckets.Bucket, key string, value any) erro
 func Change(ctx context.Context, b *buckets.Bucket, key string, edit func(stream.Value) ([]byte, error)) (revision uint64, err error) {
 	for {
 		stored, err := b.Get(ctx, key)
-		if err != nil && !errors.Is(err, journal.ErrNotFound) {
+		if err != nil && !errors.Is(err, stream.ErrNotFound) {
 			return 0, err
 		}
 		data, err := edit(stored)
@@ -36,7 +35,7 @@ func Change(ctx context.Context, b *buckets.Bucket, key string, edit func(stream
 		default:
 			revision, err = b.Update(ctx, key, data, stored.Revision)
 		}
-		if !errors.Is(err, journal.ErrConflict) {
+		if !errors.Is(err, stream.ErrConflict) {
 			return revision, err
 		}
 	}

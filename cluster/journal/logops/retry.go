@@ -9,7 +9,8 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/lease"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // The delays between attempts to use the log. They grow slowly, so that little time is lost after an election.
@@ -33,12 +34,12 @@ func NewRetry(budget Budget, log zerolog.Logger, retries prometheus.Counter) Ret
 		var waited, warnAt time.Duration
 		var err error
 		for {
-			if errors.Is(err, journal.ErrUnavailable) {
+			if errors.Is(err, stream.ErrUnavailable) {
 				err = budget.Repeat(ctx, request)
 			} else {
 				err = request(ctx)
 			}
-			if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrLost) {
+			if err == nil || ctx.Err() != nil || errors.Is(err, lease.ErrLost) {
 				return err
 			}
 			retries.Inc()

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
+	"github.com/wedsync/wedsync/cluster/journal/logparts"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const (
@@ -20,7 +22,7 @@ const (
 
 // AcceptedAt returns the sequence number of the first event accepted at or after the given time. If there is none,
 // it returns the last sequence number plus one.
-func AcceptedAt(ctx context.Context, log *journal.Journal, at time.Time) (uint64, error) {
+func AcceptedAt(ctx context.Context, log *logparts.Log, at time.Time) (uint64, error) {
 	first, last, err := log.Bounds(ctx)
 	if err != nil {
 		return 0, err
@@ -36,7 +38,7 @@ func AcceptedAt(ctx context.Context, log *journal.Journal, at time.Time) (uint64
 }
 
 // RecordedBefore returns the position in the record log just before the first record written at or after at.
-func RecordedBefore(ctx context.Context, log *journal.Journal, at time.Time) (uint64, error) {
+func RecordedBefore(ctx context.Context, log *logparts.Log, at time.Time) (uint64, error) {
 	first, last, err := log.RecordBounds(ctx)
 	if err != nil {
 		return 0, err
@@ -74,7 +76,7 @@ func searchLog(first, last uint64, next func(after uint64) (seq uint64, early bo
 var ErrTooFar = errors.New("actors: the search for the event timed out")
 
 // FindEvent returns the events with the given ID on all channels that match pattern. It searches the newest first.
-func FindEvent(ctx context.Context, log *journal.Journal, id, pattern string) ([]*event.Event, error) {
+func FindEvent(ctx context.Context, log *logparts.Log, id, pattern string) ([]*event.Event, error) {
 	first, last, err := log.Bounds(ctx)
 	if err != nil {
 		return nil, err
@@ -93,12 +95,12 @@ func FindEvent(ctx context.Context, log *journal.Journal, id, pattern string) ([
 		}
 		end = begin
 	}
-	return nil, journal.ErrNotFound
+	return nil, stream.ErrNotFound
 }
 
 // eventsBetween returns the events with the given ID whose sequence numbers are in [from, to).
-func eventsBetween(ctx context.Context, log *journal.Journal, id, pattern string, from, to uint64) (found []*event.Event, err error) {
-	err = Each(ctx, log, pattern, from-min(from, 1), to, page, func(e journal.Entry) bool {
+func eventsBetween(ctx context.Context, log *logparts.Log, id, pattern string, from, to uint64) (found []*event.Event, err error) {
+	err = Each(ctx, log, pattern, from-min(from, 1), to, page, func(e eventlog.Entry) bool {
 		ev := new(event.Event)
 		if bytes.Contains(e.Data, []byte(id)) && event.Decode(e.Data, ev) == nil && ev.ID == id {
 			ev.Seq, found = e.Seq, append(found, ev)
@@ -110,7 +112,7 @@ func eventsBetween(ctx context.Context, log *journal.Journal, id, pattern string
 
 // Each calls visit for the entries between two positions, exclusive, whose channels match pattern, until visit returns false.
 // It reads size entries at a time.
-func Each(ctx context.Context, log *journal.Journal, pattern string, after, before uint64, size int, visit func(journal.Entry) bool) error {
+func Each(ctx context.Context, log *logparts.Log, pattern string, after, before uint64, size int, visit func(eventlog.Entry) bool) error {
 	for after+1 < before {
 		entries, err := log.HistoryFrom(ctx, pattern, after, size)
 		if err != nil || len(entries) == 0 {

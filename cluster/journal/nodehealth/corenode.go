@@ -14,3 +14,12 @@ type CoreNode struct {
 	// Partial means that it stores some streams, but not the event log.
 	Partial bool `json:"partial,omitempty"`
 }
+
+// A core node announces changes to its own clients on these subjects. The message is the node's name.
+const (
+	// RoutesSubject means that it has lost or gained a route. Earlier reads of a replica may get no response.
+	RoutesSubject = "cores.routes"
+	// LeadersSubject means that it reaches other leaders than before, or has reconnected to them. Earlier consumers may
+	// get no more messages.
+	LeadersSubject = "cores.leaders"
+)

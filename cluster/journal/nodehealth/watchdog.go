@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
+	"github.com/wedsync/wedsync/cluster/journal/internal/connfilter"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -27,7 +27,7 @@ type Watchdog struct {
 
 	failed       atomic.Bool // this node's replica has failed
 	probe        datadir.Probe
-	Filter       natsserver.ConnFilter
+	Filter       connfilter.Filter
 	writeErr     atomic.Pointer[error] // the server's first write error
 	syncErr      atomic.Pointer[error] // a single node's failed sync
 	exclusion    atomic.Pointer[Exclusion]
@@ -95,7 +95,7 @@ func (w *Watchdog) SyncFailed(err error) {
 func (w *Watchdog) Exclude(e Exclusion) {
 	self := w.Node
 	w.exclusion.Store(&e)
-	w.Filter.Set(natsserver.FilterRules{NoClients: w.Unfit(self), NoRoutes: w.CutOff(self), NoRoutesTo: e.CutOff})
+	w.Filter.Set(connfilter.Rules{NoClients: w.Unfit(self), NoRoutes: w.CutOff(self), NoRoutesTo: e.CutOff})
 }
 
 // Fsync syncs a file, and counts the sync while it is stalled.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -133,15 +134,13 @@ func RecordsOf(m *jetstream.RawStreamMsg) []event.RecordEntry {
 
 // RecordOthers writes the records of a message again, except those at the given indexes.
 func (rl *RecordStore) RecordOthers(ctx context.Context, seq uint64, but []int) error {
-	m, err := rl.cfg.Jet.Get(ctx, layout.Records, seq)
-	if errors.Is(err, stream.ErrNotFound) {
-		return nil // removed in the meantime
-	}
-	if err != nil {
+	// Ask the leader. A lagging replica may still have the message, with records that an earlier erasure has removed.
+	m, err := rl.cfg.Jet.Find(ctx, layout.Records, jsclient.At(seq))
+	if err != nil || m.Seq == 0 {
 		return err
 	}
 	var others []*event.Record
-	for i, entry := range RecordsOf(m) {
+	for i, entry := range RecordsOf(&jetstream.RawStreamMsg{Sequence: m.Seq, Data: m.Data, Time: m.Time}) {
 		if !slices.Contains(but, i) {
 			others = append(others, entry.Record)
 		}

@@ -155,7 +155,7 @@ func (x *workIndex) dropDeleted(ctx context.Context, jet *jsclient.Client, selec
 // have moved to the end of the stream, so readNew continues until it has read a range without gaps.
 func (x *workIndex) readNew(ctx context.Context, jet *jsclient.Client) error {
 	for {
-		_, last, err := jet.ReadBounds(ctx, layout.Work)
+		last, err := jet.LastSequence(ctx, layout.Work)
 		if err != nil {
 			return err
 		}

@@ -176,7 +176,7 @@ func (en *Enforcer) Expire(ctx context.Context, now time.Time) error {
 		}
 		end := state.LastSeq + 1
 		if !state.LastTime.Before(cutoff) {
-			if end, err = en.Jet.Since(ctx, layout.Events, "ev.>", cutoff); err != nil { // a lagging replica returns 0
+			if end, err = en.Jet.Since(ctx, layout.Events, "ev.>", cutoff); err != nil {
 				return err
 			}
 		}

@@ -68,7 +68,7 @@ func (q ReviewQueue) Collect(ctx context.Context, awaited func(*event.Delivery) 
 	for after, seen := uint64(0), parkPage; seen == parkPage; {
 		var page []event.QueueEntry
 		seen = 0
-		err := q.store.Jet.Scan(ctx, layout.Work, ">", after, parkPage, func(m *jetstream.RawStreamMsg) {
+		err := q.store.Jet.ScanLeader(ctx, layout.Work, ">", after, parkPage, func(m *jetstream.RawStreamMsg) {
 			after = m.Sequence
 			seen++
 			d, err := layout.DecodeDelivery(m.Data)

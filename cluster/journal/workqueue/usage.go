@@ -179,18 +179,27 @@ func (x *sizeIndex) update(ctx context.Context) error {
 		x.entries, x.read = nil, last
 		return nil
 	}
-	if last > x.read {
-		err := x.store.Jet.Scan(ctx, x.stream, x.filter, x.read, int(count), func(m *jetstream.RawStreamMsg) {
-			if m.Sequence <= last { // count does not include later messages
-				x.entries, x.read = append(x.entries, sizeEntry{m.Sequence, int64(len(m.Data))}), m.Sequence
-			}
-		})
-		if err != nil {
-			return err
-		}
-		x.read = last
+	if err := x.readUpTo(ctx, last); err != nil { // count does not include later messages
+		return err
 	}
 	return x.dropRemoved(ctx, len(x.entries)-int(count))
+}
+
+// readUpTo adds the messages up to a sequence. They can outnumber the leader's count, because a lagging replica may
+// still have removed messages.
+func (x *sizeIndex) readUpTo(ctx context.Context, last uint64) error {
+	if last <= x.read {
+		return nil
+	}
+	err := x.store.Jet.Scan(ctx, x.stream, x.filter, x.read, int(last-x.read), func(m *jetstream.RawStreamMsg) {
+		if m.Sequence <= last {
+			x.entries, x.read = append(x.entries, sizeEntry{m.Sequence, int64(len(m.Data))}), m.Sequence
+		}
+	})
+	if err == nil {
+		x.read = last
+	}
+	return err
 }
 
 // dropRemoved compares the entries with the log until it has found the given number of removed messages. It starts

@@ -175,6 +175,7 @@ type ledger struct {
 	mu       sync.Mutex
 	open     bool
 	accepted []map[string]any
+	ids      map[string]bool // nil unless it ignores repeats
 }
 
 func (a agency) ledger(id, pattern string) *ledger {
@@ -187,6 +188,12 @@ func (a agency) ledger(id, pattern string) *ledger {
 		if json.NewDecoder(r.Body).Decode(&body) != nil || !l.open {
 			w.WriteHeader(http.StatusUnprocessableEntity)
 			return
+		}
+		if id := r.Header.Get("Webhook-Id"); l.ids != nil {
+			if l.ids[id] {
+				return
+			}
+			l.ids[id] = true
 		}
 		l.accepted = append(l.accepted, body.Data)
 	}))
@@ -204,6 +211,13 @@ func (l *ledger) setOpen() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.open = true
+}
+
+// ignoreRepeats makes it accept each delivery ID once, as a system must if a node can crash.
+func (l *ledger) ignoreRepeats() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.ids = map[string]bool{}
 }
 
 // entries returns the guest count and the receipt in each accepted payload.

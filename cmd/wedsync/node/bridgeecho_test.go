@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -78,14 +79,47 @@ func TestARecordWithAProposedValueIsNotShownAsCurrent(t *testing.T) {
 		}
 	}
 	propose(41)
-	a.step("DELETE w1/conflicts/start", "")
-	a.wantRowTexts("w1", "shootq", `"reason":"edited"`)
 	a.step("POST w1/recipients/shootq/ask", "")
 	a.wantRowTexts("w1", "shootq", `"state":"delivered"`, "!edited")
-	calls := crm.Received()
-	a.wantTexts("the last call", string(calls[len(calls)-1].Body), a.day(40))
+	a.wantTexts("the last call", lastCall(crm), a.day(40))
 
 	propose(42)
 	a.step("POST w1/conflicts/start/accept", "")
 	a.wantRowTexts("w1", "shootq", `"state":"delivered"`, a.day(42), "!edited")
+}
+
+func TestDismissingAProposalCorrectsItsSystem(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	crm, other := a.sims.ShootQ, a.sims.IrisWorks
+	a.connectSystem(crm, "pia", nil, "")
+	a.connectSystem(other, "pia", nil, "")
+	a.engage("w1", "photos", "pia")
+	dismiss := func() { a.step("DELETE w1/conflicts/start", "") }
+	mails := a.mailCount()
+	for _, day := range []int{41, 42} {
+		edit := map[string]any{"client_id": "w1", "booking_id": "b1", "shoot_date": a.day(day)}
+		crm.Edit(edit)
+		a.sendWebhooks(crm, vendors.Webhook{Type: "booking.updated", Data: edit})
+		a.wantCalls("a dismissal", other, 0, func() { a.wantCalls("a dismissal", crm, 1, dismiss) })
+		a.wantTexts("the shoot", fmt.Sprint(crm.Record("w1")), "shoot_date:"+a.day(40))
+		a.wantRowTexts("w1", "shootq", `"state":"delivered"`, "!edited")
+	}
+	a.wantCalls("a repeated dismissal", crm, 0, dismiss)
+
+	a.reportAs("pia", `"coupleId":"w1","ceremonyTime":%q`, a.day(43))
+	a.wantCalls("a proposal that the system never had", crm, 0, dismiss)
+	a.wantMailCount(mails)
+}
+
+func TestDismissingACancellationCorrectsItsSystem(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	system := a.sims.AnySystem
+	a.connectSystem(system, "pia", nil, "")
+	a.engage("w1", "photos", "pia")
+	a.sendWebhooks(system, vendors.Webhook{Type: "wedding.cancelled", Data: map[string]any{"coupleId": "w1"}})
+	a.wantCalls("the dismissal", system, 1, func() { a.step("DELETE w1/conflicts/status", "") })
+	a.wantTexts("the request", lastCall(system), "wedding.date_changed", a.day(40))
+	a.wantRowTexts("w1", system.Name(), `"state":"delivered"`)
 }

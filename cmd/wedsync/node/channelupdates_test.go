@@ -79,14 +79,16 @@ func TestAChannelGetsEachChangeOnce(t *testing.T) {
 	a, pia, crm := openWithDashboard(t)
 	backend := a.ledger("backend", "supplier:dashboard:*")
 	backend.setOpen()
+	backend.ignoreRepeats()
+	crm.ignoreRepeats()
 	a.call("PATCH /api/weddings/w1", `{"guestCount":65}`)
 	pia.wantNext("guest_count.changed", "65")
 	a.emit("couple:updates:w1", "guest_count.changed", 0, `"guestCount":66,"notes":"Aunt Vi comes","budget":9000`)
-	pia.wantNext("guest_count.changed", `"guestCount":66`, `"previousGuestCount":65`, "!Aunt", "!budget")
+	pia.wantNext("guest_count.changed", `"guestCount":66`, `"previousGuestCount":65`, "Aunt Vi comes", "!budget")
 	a.crash()
 	pia.wantNext("")
 	a.wantGuestCounts(crm, "[65 66]")
-	a.wantGuestCounts(backend, "[65]")
+	a.wantGuestCounts(backend, "[65 66]")
 	a.wantMailCount(3)
 
 	a.emit("couple:updates:w1", "wedding.date_changed", 0, `"ceremonyTime":%q`, a.day(47))
@@ -105,20 +107,25 @@ func TestAChannelGetsEachChangeOnce(t *testing.T) {
 
 func TestAChannelGetsNoUpdateThatItDoesNotNeed(t *testing.T) {
 	t.Parallel()
-	a, pia, _ := openWithDashboard(t)
+	a, pia, crm := openWithDashboard(t)
+	a.engage("w1", "cake", "tuva")
 	publish := func(channel string, guests int) {
 		a.call("POST /api/channels/"+channel+"/publish", `{"type":"guest_count.changed","payload":{"coupleId":"w1","guestCount":%d}}`, guests)
 		a.advanceTo(a.now().Add(time.Millisecond))
 	}
-	publish("couple:updates:w1", 70)
+	const tuva = "supplier:dashboard:tuva"
+	publish(tuva, 70)
 	publish(pia.channel, 70)
 	pia.wantNext("guest_count.changed")
-	publish("couple:updates:w1", 71)
-	publish("couple:updates:w1", 70)
+	publish(tuva, 71)
+	publish(tuva, 70)
 	pia.wantNext("")
-	publish("couple:updates:w1", 72)
+	publish(tuva, 72)
 	a.call("PATCH /api/weddings/w1", `{"guestCount":73}`)
 	pia.wantNext("guest_count.changed", `"guestCount":73`)
+	a.call("POST /api/events", `{"channels":["couple:updates:w1",%q],"type":"guest_count.changed","payload":{"coupleId":"w1","guestCount":69}}`, pia.channel)
+	pia.wantNext("guest_count.changed", `"guestCount":69`, "!previous")
+	a.wantGuestCounts(crm, "[70 73 69]")
 
 	a.emit("couple:updates:w1", "booking.confirmed", 0, `"supplierId":"dj","bookingId":"b7"`)
 	a.emit("couple:updates:w1", "booking.cancelled", 0, `"supplierId":"dj","bookingId":"b7"`)
@@ -169,20 +176,20 @@ func TestPreviewsCountUpdates(t *testing.T) {
 	preview := func(id, pattern string) string {
 		return a.call("POST /api/mappings/preview", `{"mapping":{"id":%q,"pattern":%q,"types":["invoice.paid"],"targets":[{"integration":%[1]q}]}}`, id, pattern).text
 	}
-	a.wantTexts("the supplier's mapping", preview("crm", "supplier:dashboard:pia"), `"fewer":3`)
-	a.wantTexts("the product's mapping", preview("backend", "supplier:dashboard:*"), `"integrations":[]`)
+	a.wantTexts("the supplier's mapping", preview("crm", "supplier:dashboard:pia"), `"fewer":1`)
+	a.wantTexts("the product's mapping", preview("backend", "supplier:dashboard:*"), `"fewer":1`)
 
 	const change = `{"channel":"couple:updates:w1","type":"guest_count.changed","payload":{"guestCount":%d}}`
 	a.wantTexts("a change", a.call("POST /api/integrations/crm/preview", change, 130).text, `"sends":true`, "supplier:dashboard:pia", "130")
 	a.wantTexts("no change", a.call("POST /api/integrations/crm/preview", change, 66).text, "no_mapping")
-	a.wantTexts("the product's system", a.call("POST /api/integrations/backend/preview", change, 130).text, "no_mapping")
+	a.wantTexts("the product's system", a.call("POST /api/integrations/backend/preview", change, 130).text, `"sends":true`)
 }
 
-func TestABackfillRepeatsUpdates(t *testing.T) {
+func TestABackfillRepeatsTheChangesThatWerePassedOn(t *testing.T) {
 	t.Parallel()
 	a, _, crm := openWithDashboard(t)
 	began := a.now().Add(-time.Hour)
-	backfill := func(since, until time.Time) (part struct{ Sent, Superseded int }) {
+	backfill := func(since, until time.Time) (part struct{ Sent int }) {
 		text := a.call("POST /api/integrations/crm/backfill", `{"since":%q,"until":%q}`, since.Format(time.RFC3339), until.Format(time.RFC3339)).text
 		a.must(json.Unmarshal([]byte(text), &part))
 		return part
@@ -191,13 +198,13 @@ func TestABackfillRepeatsUpdates(t *testing.T) {
 	a.emit("couple:updates:w1", "guest_count.changed", 0, `"guestCount":120`)
 	a.wantGuestCounts(crm, "[110 120]")
 	backfill(began, a.now())
-	a.wantGuestCounts(crm, "[64 110 120]")
+	a.wantGuestCounts(crm, "[110 120]")
 
 	left := a.now()
 	a.step("DELETE w1/participants/photos", "")
 	returned := a.now()
 	a.engage("w1", "photos", "pia")
-	if part := backfill(left, returned); part.Sent != 0 || part.Superseded != 1 {
+	if part := backfill(left, returned); part.Sent != 0 {
 		t.Errorf("the backfill of a removal that no longer holds: %+v", part)
 	}
 }

@@ -22,6 +22,6 @@ func checkRetired(key string, value any) error {
 	if on, err := convert(kind, value); err == nil && on == true {
 		return nil
 	}
-	reason := fmt.Sprintf("is not supported; %s, and then remove the setting (docs/operate/upgrade.md#from-17)", retiredSettings[key])
+	reason := fmt.Sprintf("is not supported; %s, and then remove the setting (docs/operate/upgrade.md#from-an-earlier-release)", retiredSettings[key])
 	return &ValueError{key, show(kind, value), reason}
 }

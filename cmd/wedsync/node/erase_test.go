@@ -16,7 +16,7 @@ func TestAnUpdateThatFallsDueDuringAnErasureIsErased(t *testing.T) {
 	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/tuva", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("tuva", inState(tracking.Delivered))
-	a.call("POST /api/channels/couple:updates:w1/publish", `{"type":"timeline.updated","payload":{"venue":"Orangery"}}`)
+	a.call("POST /api/channels/supplier:dashboard:dj/publish", `{"type":"timeline.updated","payload":{"coupleId":"w1","venue":"Orangery"}}`)
 
 	_, left, err := a.System.Erase(t.Context(), erasure.Erase{Wedding: "w1", Records: true, Finish: func(context.Context) error {
 		a.flush()

@@ -196,7 +196,7 @@ func TestAFormAfterACouplesWeddingsIsAboutTheLatest(t *testing.T) {
 	}
 }
 
-func TestAFormWaitsForTheBookingsJustBeforeIt(t *testing.T) {
+func TestAFormFollowsTheBookingsJustBeforeIt(t *testing.T) {
 	t.Parallel()
 	a := openCrew(t)
 	a.call("POST /api/events", `{"events":[
@@ -283,7 +283,7 @@ func TestASuppliersIntegrationGetsOnlyHerWeddings(t *testing.T) {
 		{"baker", "couple:updates:w1", "note.added", "", withheld}, // an enquiry has booked nobody
 		{"baker", "couple:updates:w1", "booking.confirmed", `"supplierId":"baker","bookingId":"b1"`, sent},
 		{"baker", "couple:updates:w1", "note.added", "", sent},
-		{"baker", "couple:updates:w1", "booking.cancelled", `"bookingId":"b1"`, sent},
+		{"baker", "couple:updates:w1", "booking.cancelled", `"bookingId":"b1"`, sent + ", skipped unaffected"}, // it also gets her own channel
 		{"baker", "couple:updates:w1", "note.added", "", withheld},
 	} {
 		if got := a.submit(tt.supplier, tt.channel, tt.eventType, tt.fields); got != tt.want {

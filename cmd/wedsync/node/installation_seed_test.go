@@ -41,9 +41,12 @@ func teamMark(n int) string      { return fmt.Sprintf("%08x", 0xb1000000+n/weddi
 func seededID(n int) string      { return weddingMark(n) + "-7c1e-4f5a-9d3b-52e8c0a47f16" }
 func seededMail(n, i int) string { return fmt.Sprintf("info@studio%d-%s.test", i, teamMark(n)) }
 
+// seededAt is read once, so that the dates agree in a run that passes midnight.
+var seededAt = time.Now().UTC()
+
 // seededDay returns the date of the nth wedding. That of the model, which is number 0, is the last.
 func seededDay(n int) string {
-	return time.Now().UTC().AddDate(0, 0, futureDays-n*37%(pastDays+futureDays)).Format(time.DateOnly)
+	return seededAt.AddDate(0, 0, futureDays-n*37%(pastDays+futureDays)).Format(time.DateOnly)
 }
 
 // planModel creates a wedding whose start has moved once, and whose suppliers have all confirmed.

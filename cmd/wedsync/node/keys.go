@@ -38,12 +38,13 @@ type nodeKeys struct {
 	seal  *registry.Sealer
 }
 
-func openKeys(cfg Config) (nodeKeys, error) {
+// loadKeys returns the configured keys, and gets the others from read, which is like keyFile.
+func loadKeys(cfg Config, read func(path string, generate func() ([]byte, error)) (string, error)) (nodeKeys, error) {
 	var k nodeKeys
 	var err error
 	get := func(path string, generate func() ([]byte, error)) (key string) {
 		if err == nil {
-			key, err = keyFile(path, generate)
+			key, err = read(path, generate)
 		}
 		return key
 	}

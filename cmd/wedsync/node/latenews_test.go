@@ -19,7 +19,7 @@ const (
 	carrierBlocked = "30005"
 )
 
-// resultRecords returns the first record of each result of a wedding's own messages.
+// resultRecords returns the first record of each result of the messages to a wedding's participants.
 func (o *office) resultRecords() (all []*event.DeliveryRecord) {
 	o.t.Helper()
 	entries, err := o.Journal.Records(o.t.Context(), 0, 1000, 0)
@@ -32,7 +32,7 @@ func (o *office) resultRecords() (all []*event.DeliveryRecord) {
 				continue
 			}
 			seen[r.MessageID()] = true
-			if strings.HasPrefix(r.Channel, event.RemindersChannel) {
+			if r.WeddingID != "" && !strings.HasPrefix(r.Channel, event.PlannerChannel) {
 				all = append(all, r)
 			}
 		}
@@ -45,7 +45,7 @@ func (o *office) wantOutcomes(want ...event.Outcome) {
 	o.t.Helper()
 	all := o.resultRecords()
 	at := slices.IndexFunc(all, func(r *event.DeliveryRecord) bool { return r.LateFailure == 1 })
-	if at < 0 || all[at].News == nil {
+	if at < 0 || all[at].News == nil && strings.HasPrefix(all[at].Channel, event.RemindersChannel) {
 		o.t.Fatal("no late failure of news is recorded")
 	}
 	id := all[at].ID
@@ -92,7 +92,7 @@ func TestLostNewsIsSentAgain(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, kind, request, body, text string }{
 		{"introduction", "update", "PUT /api/weddings/w1/participants/rosa", `{"mobile":"` + rosaPhone + `"}`, "Boathouse"},
-		{"update", "update", "POST /api/channels/couple:updates:w1/publish", `{"type":"wedding.cancelled","payload":{"coupleId":"w1"}}`, "ancelled"},
+		{"change", "event", "POST /api/channels/couple:updates:w1/publish", `{"type":"wedding.cancelled","payload":{"coupleId":"w1"}}`, "ancelled"},
 		{"removal", "removal", "DELETE /api/weddings/w1/participants/rosa", "", "no longer"},
 		{"deletion", "removal", "DELETE /api/weddings/w1", "", "ancelled"},
 	} {
@@ -117,7 +117,7 @@ func TestLostNewsIsSentAgain(t *testing.T) {
 					}
 					a.wantSMS(before+2, "Noor", c.text)
 					a.wantOutcomes(event.Delivered, event.Dead, event.Delivered)
-					if c.kind == "update" {
+					if c.kind != "removal" {
 						a.wantState("rosa", tracking.Delivered)
 					}
 					if c.name != "deletion" && slices.ContainsFunc(a.wedding().Recipients, func(r *tracking.Recipient) bool { return len(r.Pending) > 0 }) {
@@ -251,7 +251,8 @@ func TestUnsentNewsForABouncedAddress(t *testing.T) {
 	a.flush()
 	a.failNext(a.sims.Email, "bounce", false, func() { a.call("PATCH /api/weddings/w1", `{"guestCount":90}`) })
 	a.wantSkipped(event.ReasonUnreachable, 0) // the bounce itself counts
-	a.emit("couple:updates:w1", "wedding.date_changed", 0, `"coupleId":"w1","ceremonyTime":%q`, a.day(47))
+	a.call("PATCH /api/weddings/w2", `{"couple":"Ida & Max","start":%q}`, a.day(47))
+	a.call("PUT /api/weddings/w2/participants/rosa", `{}`)
 	a.wantSkipped(event.ReasonUnreachable, 1)
 	a.try("DELETE /api/weddings/w1/participants/rosa", "")
 	a.wantSkipped(event.ReasonUnreachable, 2)

@@ -13,7 +13,7 @@ import (
 )
 
 // migrationKeys record the finished steps of the migration.
-const migrationKeys = "weddings-separated contacts-adopted choices-completed-1.8 calendars-imported weddings-rewritten-1.8"
+const migrationKeys = "weddings-converted-1.9 weddings-separated contacts-adopted choices-completed-1.8 calendars-imported weddings-rewritten-1.8"
 
 func (a agency) configBucket() *buckets.Bucket {
 	a.t.Helper()

@@ -9,9 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/journal/backup"
 )
 
 // logCloseTimeout limits how long UseSharedLog waits for the log to close.
@@ -51,21 +49,6 @@ func stoppedNode(ctx context.Context, cfg Config) (*Node, error) {
 	return n, err
 }
 
-// Restore creates a node's log from a backup, before the node's first start. The from argument names the backup
-// in the audit log.
-func Restore(ctx context.Context, cfg Config, from string, source journal.Restore) (backup.Manifest, error) {
-	n, err := stoppedNode(ctx, cfg)
-	if err != nil {
-		return backup.Manifest{}, err
-	}
-	if err := n.hasMasterKey(); err != nil {
-		return backup.Manifest{}, err
-	}
-	source.Now = n.cfg.Clock.Now
-	source.Finish = func(ctx context.Context, j *journal.Journal) error { return n.finishRestore(ctx, j, from) }
-	return journal.RestoreLog(ctx, n.logConfig(), source)
-}
-
 // Salvage makes the damaged log of a stopped single node usable again; see [journal.Salvage].
 func Salvage(ctx context.Context, cfg Config) (journal.Salvaged, error) {
 	n, err := stoppedNode(ctx, cfg)
@@ -87,18 +70,4 @@ func (n *Node) hasMasterKey() error {
 		err = fmt.Errorf("%s is missing; first copy %s, %s and %s from the backed-up node into that folder", path, MasterKeyFile, APIKeyFile, TokenKeyFile)
 	}
 	return err
-}
-
-// finishRestore keeps pending deliveries for the review, shares the keys with the other nodes of a cluster, and writes an audit record.
-func (n *Node) finishRestore(ctx context.Context, j *journal.Journal, from string) error {
-	n.Journal = j
-	if err := actors.KeepForReview(ctx, j); err != nil {
-		return err
-	}
-	if err := n.shareKeys(ctx); err != nil {
-		return err
-	}
-	return j.Record(ctx, "", &event.Record{V: event.Version, Node: n.cfg.Node.Name, Audit: &event.Audit{
-		At: time.Now().UTC(), Actor: "system", Action: "log.restore", Target: n.cfg.Node.Name, Outcome: "ok", Detail: from,
-	}})
 }

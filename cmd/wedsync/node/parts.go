@@ -55,7 +55,7 @@ func (n *Node) openKeys(ctx context.Context) error {
 		err = n.refuseLostKey(ctx, "")
 	}
 	if err == nil {
-		n.keys, err = openKeys(n.cfg)
+		n.keys, err = loadKeys(n.cfg, keyFile)
 	}
 	return err
 }
@@ -144,7 +144,7 @@ func (n *Node) openIngress(context.Context) (err error) {
 	n.proxies = networks(n.cfg.WS.TrustedProxies)
 	n.Ingest, err = ingest.New(ingest.Config{
 		Log: n.System.Weddings().ScreenedLog(), Metrics: n.Metrics, Tracer: n.tracer, PerSecond: n.cfg.HTTP.PublishRate, Check: n.types.Check,
-		Now: n.cfg.Clock.Now, Guard: n.System.Gate(n.types), Upgrade: n.Registry.Upgrade(),
+		Now: n.cfg.Clock.Now, Guard: n.System.Gate(n.types),
 	})
 	if err != nil {
 		return err
@@ -273,8 +273,11 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 	if n.System, err = actors.New(config); err != nil {
 		return err
 	}
-	n.System.Start()
 	n.onClose(func(ctx context.Context) { n.warn("actors", n.System.Stop(ctx)) })
+	if err := n.convertWeddings(ctx); err != nil {
+		return err
+	}
+	n.System.Start()
 	return n.System.Weddings().AwaitLoaded(ctx)
 }
 

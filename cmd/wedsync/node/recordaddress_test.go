@@ -22,7 +22,7 @@ func TestANewURLGetsTheUpcomingWeddings(t *testing.T) {
 	a.advanceTo(a.now().AddDate(0, 0, 7))
 	calls, mails := len(old.Received()), a.mailCount()
 
-	a.connectSystem(old, "pia", map[string]any{"fields": "all"}, "")
+	a.connectSystem(old, "pia", nil, "")
 	a.advanceTo(a.now().Add(time.Minute))
 	if got := len(old.Received()); got != calls {
 		t.Errorf("another setting has caused %d calls", got-calls)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/analytics/recording"
 )
 
@@ -15,7 +16,7 @@ func (n *Node) openRecording(context.Context) error {
 		DSN: c.DSN, Cluster: c.Cluster, Library: c.Library, Dir: n.cfg.Data, Node: n.cfg.Node.Name, Alone: n.ring == nil, Clock: n.cfg.Clock,
 		Source: n.Journal, Lead: n.election().lead, StopTimeout: CloseTimeout, Metrics: n.Metrics, Tracer: n.tracer, Logger: n.part("analytics"),
 		Busy: func() bool { return n.System.Busy() }, // the actors are opened later
-		Weddings: func(ctx context.Context, found func(*analytics.Wedding) error) error {
+		Weddings: func(ctx context.Context, found func(*model.Wedding) error) error {
 			return n.System.Weddings().ForAnalytics(ctx, found)
 		},
 		WeddingsRevision: n.Journal.Weddings().Revision,

@@ -1,14 +1,11 @@
 package node_test
 
 import (
-	"crypto/sha256"
-	"encoding/base32"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -144,19 +141,12 @@ func TestAStrangersRecordGetsOnlyHerOwnValues(t *testing.T) {
 	a.wantWorkspaceEntry("startDate:"+a.day(3)[:10], "!Noor", "!Boathouse")
 }
 
-func TestAnEarlierPortalsMappingPassesRemovals(t *testing.T) {
+func TestARecordGetsItsOwnersRemovalWhateverTheTypes(t *testing.T) {
 	t.Parallel()
-	sum := sha256.Sum256([]byte("vsco\nsupplier:dashboard:pia"))
-	for id, want := range map[string]string{"map_" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10])): "[No longer booked]", "admins": "![No longer booked]"} {
-		t.Run(id, func(t *testing.T) {
-			t.Parallel()
-			a := openStudio(t)
-			a.connectSystem(a.sims.VSCO, "pia", nil, `,"types":["note.added"]`)
-			a.call("PUT /api/mappings/"+id, `{"pattern":"supplier:dashboard:pia","targets":[{"integration":"vsco"}],
-				"types":["timeline.updated","wedding.date_changed","booking.confirmed"]}`)
-			a.engage("w1", "photos", "pia")
-			a.step("DELETE w1/participants/photos", "")
-			a.wantWorkspaceEntry(want)
-		})
-	}
+	a := openStudio(t)
+	a.connectSystem(a.sims.VSCO, "pia", nil, `,"types":["timeline.updated"]`)
+	a.engage("w1", "photos", "pia")
+	a.wantWorkspaceEntry("![No longer booked]")
+	a.step("DELETE w1/participants/photos", "")
+	a.wantWorkspaceEntry("[No longer booked]")
 }

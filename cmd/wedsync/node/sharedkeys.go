@@ -58,6 +58,39 @@ func (n *Node) shareKeys(ctx context.Context) error {
 	}
 }
 
+// shareMasterKey replaces the cluster's copy of the master key file with this node's, which is newer after a rotation. No other node
+// may be using the log.
+func (n *Node) shareMasterKey(ctx context.Context) error {
+	if n.ring == nil {
+		return nil
+	}
+	own, err := ReadKey(filepath.Join(n.cfg.Data, MasterKeyFile))
+	if errors.Is(err, os.ErrNotExist) { // every node has the key in its configuration
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	bucket, err := n.Journal.KV(ctx, sharedBucket)
+	if err != nil {
+		return err
+	}
+	store := keyStore{bucket, n.ring}
+	keys, err := store.read(ctx)
+	if errors.Is(err, journal.ErrNotFound) { // a single node's backup has none
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	stored, err := bucket.Get(ctx, sharedKey)
+	if err != nil {
+		return err
+	}
+	keys[MasterKeyFile] = string(own)
+	return store.write(ctx, keys, stored.Revision)
+}
+
 // keyStore keeps the shared keys in the log.
 type keyStore struct {
 	bucket *buckets.Bucket

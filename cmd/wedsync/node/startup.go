@@ -25,7 +25,7 @@ func (n *Node) startSteps() []startStep {
 		{n.openRegistry, "the integrations and mappings in the log"},
 		{n.openRecording, "the recorder"},
 		{n.openAPIKeys, "the API keys in the log"},
-		{n.openActors, "the actors and the index of weddings"},
+		{n.openActors, "the actors, the weddings and their index"},
 		{n.openIngress, "the publisher and the receiver of webhooks"},
 		{n.openOutbox, "the outbox"},
 		{n.openAlerts, "the alerts"},

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"bytes"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -142,12 +144,13 @@ func TestAMissingAddressAndTooManyGuestsNeedThePlanner(t *testing.T) {
 }
 
 // upgradeFrom17 restarts the node with the wedding w1 as release 1.7 has stored it. That release has left out the participants
-// without "notify", and has never set "telling" or "coupleDue".
+// without "notify", and has never set "telling" or what the couple's channel lacks.
 func (a agency) upgradeFrom17() {
 	a.t.Helper()
 	stored, err := a.Journal.Weddings().Get(a.t.Context(), "w1")
 	a.must(err)
-	old := regexp.MustCompile(`,"(notify":false|telling":true|coupleDue":"[^"]*")`).ReplaceAll(stored.Data, nil)
+	old := regexp.MustCompile(`,"(notify":false|telling":true)`).ReplaceAll(stored.Data, nil)
+	old = bytes.Replace(old, []byte(`"lags":`), []byte(`"unknown":`), 1)
 	_, err = a.Journal.Weddings().Save(a.t.Context(), "w1", old, stored.Revision)
 	a.must(err)
 	a.forgetMigration()
@@ -162,8 +165,13 @@ func TestTheUpgradeSendsNothingUntilThePlannerAsksOrTheWeddingChanges(t *testing
 	for _, supplier := range []string{"7", "8"} {
 		a.step("PUT w1/participants/"+supplier+"?notify=false", `{"name":"Supplier %[1]s","email":"%[1]s@studio.test"}`, supplier)
 	}
-	a.call("POST /api/channels/planning/publish", `{"type":"timeline.updated","payload":{"coupleId":"w1","venue":"Old Mill"}}`)
-	a.wantMailCount(1) // the couple's update is not due yet
+	_, err := a.Journal.Append(t.Context(), &event.Event{ // the wedding waits for its other copy, so the couple are not told yet
+		V: event.Version, ID: "move", Channel: "planning", Copies: 2, Type: event.TypeTimelineUpdated, Source: "api", AcceptedAt: a.now(),
+		Payload: []byte(`{"coupleId":"w1","venue":"Old Mill"}`),
+	})
+	a.must(err)
+	a.Settle()
+	a.wantMailCount(1)
 	a.upgradeFrom17()
 	a.advanceTo(a.now().Add(time.Hour))
 	a.wantMailCount(1)

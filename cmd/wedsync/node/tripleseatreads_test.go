@@ -271,7 +271,7 @@ func TestALateWebhookLeavesAnUnwrittenChangeAlone(t *testing.T) {
 func TestAWebhookCountsForAFactThatNoMappingPasses(t *testing.T) {
 	t.Parallel()
 	v := openLinkedVenue(t, 14, 22)
-	v.connectSystem(v.sim, "mill", nil, `,"types":["timeline.updated","wedding.date_changed"]`)
+	v.connectSystem(v.sim, "mill", nil, `,"types":["note.added"]`)
 	v.editFacts(`{"guestCount":70}`)
 	v.wantBooking("71", "Reception, 40, 14-22, 64")
 	hooks := v.staff(40, 14, 22, 90)

@@ -115,14 +115,14 @@ func TestACouplesOnlyWeddingAdoptsTheirEntryOnAnyDay(t *testing.T) {
 func TestABridgeCanTellACouplesWeddingsApart(t *testing.T) {
 	t.Parallel()
 	a := openTwoWeddings(t)
-	a.connectSystem(a.sims.ShootQ, "pia", map[string]any{"fields": "all"}, "")
-	a.connectSystem(a.sims.IrisWorks, "pia", nil, "")
+	a.connectSystem(a.sims.ShootQ, "pia", nil, "")
+	a.connectSystem(a.sims.IrisWorks, "pia", map[string]any{"fields": "basic"}, "")
 	a.connectSystem(a.sims.VenueMaster, "pia", nil, "")
 	for _, id := range []string{"party", "civil"} {
 		a.engage(id, "photos", "pia")
 		a.wantTexts("the shoot", fmt.Sprint(a.sims.ShootQ.Record("c1")), "wedding_id:"+id)
 		a.wantTexts("the event", fmt.Sprint(a.sims.VenueMaster.Record("c1")), "wedding_id:"+id)
-		a.wantTexts("the basic shoot", fmt.Sprint(a.sims.IrisWorks.Record("c1")), "client_id:c1", "!wedding_id")
+		a.wantTexts("the shoot with a setting of 1.8", fmt.Sprint(a.sims.IrisWorks.Record("c1")), "client_id:c1", "wedding_id:"+id, "status:planned")
 	}
 	a.sendWebhooks(a.sims.VenueMaster, vendors.Webhook{Type: "setup.changed", Data: map[string]any{
 		"venue_id": "v1", "client_id": "c1", "wedding_id": "civil", "layout": "Rows",

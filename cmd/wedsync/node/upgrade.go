@@ -32,7 +32,7 @@ func (n *Node) membersByRelease() (supported, old []string) {
 		return nil, nil
 	}
 	for _, m := range n.gossip.View().Members() {
-		if upgrade.Level(m.Level) < upgrade.AfterA8549827 {
+		if upgrade.Level(m.Level) < upgrade.After475938d1 {
 			old = append(old, m.Name)
 		} else {
 			supported = append(supported, m.Name)
@@ -46,8 +46,8 @@ func oldMembersError(old []string) error {
 	if len(old) == 0 {
 		return nil
 	}
-	return fmt.Errorf("this release cannot run beside %s, whose release is older than 1.7 (commit 475938d1); "+
-		"first upgrade all nodes to 1.7 and then to this release, or stop all nodes and start them with this release (docs/operate/upgrade.md)",
+	return fmt.Errorf("this release cannot run beside %s, whose release is older than 1.8 (commit efdd5517); "+
+		"first upgrade all nodes to 1.8 and then to this release, or stop all nodes and start them with this release (docs/operate/upgrade.md)",
 		strings.Join(old, ", "))
 }
 

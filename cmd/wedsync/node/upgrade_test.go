@@ -19,7 +19,7 @@ import (
 func TestNodeRefusesToJoinAnOldRelease(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	for release, level := range map[string]upgrade.Level{"1.3": 0, "1.5": 4, "1.6": 5} {
+	for release, level := range map[string]upgrade.Level{"1.3": 0, "1.6": 5, "1.7": 6} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			checkRefusalBeside(t, level)
@@ -46,7 +46,7 @@ func checkRefusalBeside(t *testing.T, level upgrade.Level) {
 	cfg := node.Config{Data: t.TempDir(), Cluster: node.ClusterConfig{Bind: binds[1], Join: binds, Key: event.SecretOf(key.Reveal())}}
 	cfg.Node.Name, cfg.ClickHouse.DSN = "ash", "off"
 	_, err = node.Start(t.Context(), cfg)
-	for _, want := range []string{"beside elm", "upgrade all nodes to 1.7", "stop all nodes"} {
+	for _, want := range []string{"beside elm", "upgrade all nodes to 1.8", "stop all nodes"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Start: %v, want an error with %q", err, want)
 		}

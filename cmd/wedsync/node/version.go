@@ -10,7 +10,7 @@ import (
 
 // source is the release that this source tree belongs to. deploy/package/release.sh reads it too. Increase it
 // before the next release.
-const source = "v1.8.0"
+const source = "v1.9.0"
 
 // Version identifies a build of wedsync.
 type Version struct {

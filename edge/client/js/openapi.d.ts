@@ -3969,6 +3969,7 @@ export interface components {
         Intent: {
             approved?: boolean;
             aside?: boolean;
+            cause?: components["schemas"]["Cause"];
             changedBy?: string;
             combine?: boolean;
             confirm?: components["schemas"]["Audience"];

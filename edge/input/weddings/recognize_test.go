@@ -12,6 +12,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const samplesFile = "testdata/layouts.txt"
@@ -93,6 +94,7 @@ func TestRecognizesColumnsOrAsks(t *testing.T) {
 
 func TestEveryChoiceSettlesItsQuestion(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	for _, s := range readSamples(t) {
 		asked, _ := weddings.Inspect([]byte(s.file), untidy)
 		for _, q := range asked.Questions {
@@ -199,6 +201,7 @@ func TestUnusedColumnsAreNamed(t *testing.T) {
 // Until the planner has confirmed the guesses, nobody is added whom a correction could rule out, and no answer is remembered.
 func TestGuessesTakeEffectOnlyOnceConfirmed(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	told := func(table *weddings.Table) (all []string) {
 		for _, r := range table.Rows {
 			for _, s := range table.Suppliers[r.Line] {

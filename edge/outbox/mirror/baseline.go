@@ -17,8 +17,8 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/input"
 )
 
@@ -108,7 +108,7 @@ func (b baseline) clone() baseline {
 // loadBaseline returns a subject's baseline. One that is missing or damaged is empty.
 func (o Outbox) loadBaseline(ctx context.Context, subject string) (b baseline, _ error) {
 	stored, err := o.Baselines.Get(ctx, baselineKey(subject))
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+	if err != nil && !errors.Is(err, stream.ErrNotFound) {
 		return b, err
 	}
 	b = decodeBaseline(stored.Data)

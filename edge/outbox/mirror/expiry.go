@@ -9,7 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // A baseline keeps the unchanged rows of an expired or erased wedding from bringing it back. Once the date in those rows is long past, one
@@ -49,7 +49,7 @@ func (svc *Service) Expire(ctx context.Context) error {
 			return err
 		}
 		err := env.Baselines.ExpiringAt(now.Add(markerKeptFor)).DeleteRevision(ctx, v.Key, nil, v.Revision)
-		if err != nil && !errors.Is(err, journal.ErrConflict) { // after a conflict, the product has changed the rows
+		if err != nil && !errors.Is(err, stream.ErrConflict) { // after a conflict, the product has changed the rows
 			return err
 		}
 	}
@@ -88,7 +88,7 @@ func (s *subject) hasExpired(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	stored, err := s.env.Baselines.Get(ctx, horizonKey)
-	if errors.Is(err, journal.ErrNotFound) {
+	if errors.Is(err, stream.ErrNotFound) {
 		return false, nil
 	}
 	horizon, _ := time.Parse(time.RFC3339, string(stored.Data)) // it is zero after an error

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding/facts"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -27,7 +27,7 @@ func (m *mirror) refusalOf(err error) string {
 	raced := p.Code == problem.Conflict || p.Code == problem.PreconditionFailed
 	temporary := p.Status >= http.StatusInternalServerError || p.Retry > 0 || raced
 	reason := p.Detail
-	if errors.Is(err, journal.ErrTooLarge) {
+	if errors.Is(err, stream.ErrTooLarge) {
 		reason = "the wedding would become too large to store; remove some of its items or participants"
 	} else if temporary {
 		return ""

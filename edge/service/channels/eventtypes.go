@@ -9,8 +9,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/op"
@@ -52,11 +51,6 @@ func (svc *Service) putEventType(ctx context.Context, in *putEventTypeInput) (_ 
 		return nil, problem.New(problem.FieldInvalid, "the name %.80q in the body does not match %.80q in the path", in.Body.Name, in.Name)
 	}
 	in.Body.Name = in.Name
-	if in.Body.Message != nil || in.Body.Internal { // an older node would ignore both, and drop them when the type is saved through it
-		if err := svc.cfg.Upgrade.Require(upgrade.After475938d1, "hiding an event type or giving it a message"); err != nil {
-			return nil, err
-		}
-	}
 	if err := svc.cfg.EventTypes.Put(ctx, in.Body); err != nil {
 		return nil, err
 	}
@@ -80,7 +74,7 @@ type KnownType struct {
 // KnownTypes returns the types of recent events, followed by the rest of the catalog. Each group is sorted by
 // title. A caller without the scope channels:read gets only the catalog.
 func (svc *Service) KnownTypes(ctx context.Context) []KnownType {
-	entries, _ := op.Run(ctx, svc.cfg.Audit, "recent-channels", op.Needs(access.ChannelsRead), func(ctx context.Context) ([]journal.Entry, error) { return svc.Recent(ctx, "**", foundAmong) })
+	entries, _ := op.Run(ctx, svc.cfg.Audit, "recent-channels", op.Needs(access.ChannelsRead), func(ctx context.Context) ([]eventlog.Entry, error) { return svc.Recent(ctx, "**", foundAmong) })
 	recent := map[string]bool{}
 	for _, e := range entries {
 		var head struct{ Type string }

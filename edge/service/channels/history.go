@@ -9,7 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/visible"
 )
@@ -79,9 +79,9 @@ const maxHistoryBytes = 4 << 20
 const historyPage = 32
 
 // readChannel reads the events after a sequence number, or else the newest. more reports whether further events may exist.
-func (svc *Service) readChannel(ctx context.Context, in *HistoryInput) (entries []journal.Entry, more bool, err error) {
+func (svc *Service) readChannel(ctx context.Context, in *HistoryInput) (entries []eventlog.Entry, more bool, err error) {
 	if !in.hasAfter {
-		entries, err = newest(in.Limit, func(limit int) ([]journal.Entry, error) { return svc.cfg.Log.HistoryLast(ctx, in.Name, limit) })
+		entries, err = newest(in.Limit, func(limit int) ([]eventlog.Entry, error) { return svc.cfg.Log.HistoryLast(ctx, in.Name, limit) })
 		return entries, false, err
 	}
 	for after := in.After; len(entries) < in.Limit && bytesOf(entries) < maxHistoryBytes; after = entries[len(entries)-1].Seq {
@@ -99,14 +99,14 @@ func (svc *Service) readChannel(ctx context.Context, in *HistoryInput) (entries 
 }
 
 // Recent returns the newest events that match a pattern, without those that the caller cannot read.
-func (svc *Service) Recent(ctx context.Context, pattern string, limit int) ([]journal.Entry, error) {
-	entries, err := newest(limit, func(limit int) ([]journal.Entry, error) { return svc.cfg.Log.HistoryOf(ctx, pattern, limit) })
-	return slices.DeleteFunc(entries, func(e journal.Entry) bool { return !op.CallerOf(ctx).Reaches(e.Channel) }), err
+func (svc *Service) Recent(ctx context.Context, pattern string, limit int) ([]eventlog.Entry, error) {
+	entries, err := newest(limit, func(limit int) ([]eventlog.Entry, error) { return svc.cfg.Log.HistoryOf(ctx, pattern, limit) })
+	return slices.DeleteFunc(entries, func(e eventlog.Entry) bool { return !op.CallerOf(ctx).Reaches(e.Channel) }), err
 }
 
 // newest reads the newest events, up to limit and about maxHistoryBytes. It estimates how many fit from the
 // size of the newest page.
-func newest(limit int, last func(limit int) ([]journal.Entry, error)) ([]journal.Entry, error) {
+func newest(limit int, last func(limit int) ([]eventlog.Entry, error)) ([]eventlog.Entry, error) {
 	entries, err := last(min(historyPage, limit))
 	size := bytesOf(entries)
 	mayHaveMore := limit > historyPage && len(entries) == historyPage && size < maxHistoryBytes
@@ -119,7 +119,7 @@ func newest(limit int, last func(limit int) ([]journal.Entry, error)) ([]journal
 	return entries, err
 }
 
-func bytesOf(entries []journal.Entry) (n int) {
+func bytesOf(entries []eventlog.Entry) (n int) {
 	for _, e := range entries {
 		n += len(e.Data)
 	}

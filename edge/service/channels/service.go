@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/op"
@@ -19,16 +18,15 @@ type Config struct {
 	EventTypes *eventtypes.Catalogue
 	Clients    func() Clients // returns nil if the node serves none
 	Audit      *op.Audit
-	Upgrade    *upgrade.Gate // may be nil
 }
 
 // Log is implemented by *journal.Journal.
 type Log interface {
 	Epoch() string
 	Bounds(ctx context.Context) (first, last uint64, err error)
-	History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
-	HistoryLast(ctx context.Context, channel string, limit int) ([]journal.Entry, error)
-	HistoryOf(ctx context.Context, pattern string, limit int) ([]journal.Entry, error)
+	History(ctx context.Context, channel string, after uint64, limit int) ([]eventlog.Entry, error)
+	HistoryLast(ctx context.Context, channel string, limit int) ([]eventlog.Entry, error)
+	HistoryOf(ctx context.Context, pattern string, limit int) ([]eventlog.Entry, error)
 }
 
 // Clients manages the connected clients. *ws.Server implements it.

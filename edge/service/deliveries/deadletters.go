@@ -14,7 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/event/origin"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -103,14 +104,14 @@ func (svc *Service) deadFilter(f DeadFilter) (func(*event.DeadLetter) bool, erro
 // selectDead returns a page of matching dead letters, and the next page's value of after, or 0. Dead letters are large,
 // so it starts with a small batch and doubles the batch size while it needs more matches. unknown selects among the webhooks
 // with unknown names.
-func (svc *Service) selectDead(ctx context.Context, given DeadFilter, after uint64, limit int, unknown func(*event.DeadLetter) bool) (all []journal.StoredDeadLetter, next uint64, err error) {
+func (svc *Service) selectDead(ctx context.Context, given DeadFilter, after uint64, limit int, unknown func(*event.DeadLetter) bool) (all []workqueue.StoredDeadLetter, next uint64, err error) {
 	const most = 1000
 	takes, err := svc.deadFilter(given)
 	if err != nil {
 		return nil, 0, err
 	}
 	for look := limit; ; look = min(2*look, most) {
-		found, err := svc.findDead(ctx, journal.DeadQuery{Integration: given.Integration, After: after, Limit: look})
+		found, err := svc.findDead(ctx, workqueue.DeadQuery{Integration: given.Integration, After: after, Limit: look})
 		if err != nil || len(found) == 0 {
 			return all, 0, err
 		}
@@ -129,7 +130,7 @@ func (svc *Service) selectDead(ctx context.Context, given DeadFilter, after uint
 
 // findDead reads dead letters. For a caller that is bound to an owner, it queries each of the owner's
 // integrations, to avoid scanning other owners' dead letters.
-func (svc *Service) findDead(ctx context.Context, q journal.DeadQuery) ([]journal.StoredDeadLetter, error) {
+func (svc *Service) findDead(ctx context.Context, q workqueue.DeadQuery) ([]workqueue.StoredDeadLetter, error) {
 	c, ids := op.CallerOf(ctx), []string{q.Integration}
 	switch {
 	case q.Integration != "" && !c.SomeChannels() && !visible.Reachable(svc.cfg.Registry, c, q.Integration):
@@ -139,7 +140,7 @@ func (svc *Service) findDead(ctx context.Context, q journal.DeadQuery) ([]journa
 	case q.Integration == "":
 		ids = visible.IntegrationIDs(svc.cfg.Registry, c)
 	}
-	var all []journal.StoredDeadLetter
+	var all []workqueue.StoredDeadLetter
 	for _, q.Integration = range ids {
 		for _, q.Unknown = range []bool{false, true} {
 			found, err := svc.cfg.Log.DeadLetters(ctx, q)
@@ -149,7 +150,7 @@ func (svc *Service) findDead(ctx context.Context, q journal.DeadQuery) ([]journa
 			all = append(all, found...)
 		}
 	}
-	slices.SortFunc(all, func(x, y journal.StoredDeadLetter) int { return cmp.Compare(x.Seq, y.Seq) })
+	slices.SortFunc(all, func(x, y workqueue.StoredDeadLetter) int { return cmp.Compare(x.Seq, y.Seq) })
 	return all[:min(len(all), q.Limit)], nil
 }
 
@@ -181,9 +182,9 @@ func (svc *Service) seesLetter(c op.Caller, l *event.DeadLetter) bool {
 	return svc.cfg.Registry.NotFor(&ev, &e.Integration, d.Vars) == "" && !svc.cfg.Registry.OtherAgency(&ev, &e.Integration)
 }
 
-func (svc *Service) letter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error) {
+func (svc *Service) letter(ctx context.Context, seq uint64) (*workqueue.StoredDeadLetter, error) {
 	b, err := svc.cfg.Log.DeadLetter(ctx, seq)
-	if errors.Is(err, journal.ErrNotFound) || err == nil && !svc.seesLetter(op.CallerOf(ctx), b.Letter) {
+	if errors.Is(err, stream.ErrNotFound) || err == nil && !svc.seesLetter(op.CallerOf(ctx), b.Letter) {
 		return nil, noLetter(seq)
 	}
 	return b, err

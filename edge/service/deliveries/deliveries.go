@@ -9,7 +9,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/analytics/model"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -96,7 +97,7 @@ func (svc *Service) getDelivery(ctx context.Context, in *Ref) (*Traced, error) {
 		return nil, err
 	}
 	out := Traced{ID: in.ID}
-	if out.Ends, _, err = s.Deliveries(ctx, analytics.DeliveryQuery{ID: in.ID, Limit: analytics.MaxFound}); err != nil {
+	if out.Ends, _, err = s.Deliveries(ctx, analytics.DeliveryQuery{ID: in.ID, Limit: model.MaxFound}); err != nil {
 		return nil, op.AnalyticsFailed(err)
 	}
 	if out.Attempts, err = s.Attempts(ctx, in.ID); err != nil {
@@ -176,8 +177,8 @@ func (svc *Service) failureDetail(ctx context.Context, c op.Caller, integration,
 	}
 	ctx, cancel := context.WithTimeout(ctx, op.LogWait)
 	defer cancel()
-	read := func(after, limit int) []journal.StoredDeadLetter {
-		letters, _ := svc.cfg.Log.DeadLetters(ctx, journal.DeadQuery{Integration: integration, After: uint64(after), Limit: limit})
+	read := func(after, limit int) []workqueue.StoredDeadLetter {
+		letters, _ := svc.cfg.Log.DeadLetters(ctx, workqueue.DeadQuery{Integration: integration, After: uint64(after), Limit: limit})
 		return letters
 	}
 	reached := func(after int) bool {

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -167,11 +168,11 @@ func (svc *Service) addHolds(ctx context.Context, all []WaitingDelivery) {
 	}
 }
 
-func (d *WaitingDelivery) cursor() analytics.Cursor {
-	return analytics.Cursor{At: d.AcceptedAt.UnixMicro(), Seq: d.seq}
+func (d *WaitingDelivery) cursor() model.Cursor {
+	return model.Cursor{At: d.AcceptedAt.UnixMicro(), Seq: d.seq}
 }
 
-func (d *WaitingDelivery) isAfter(c analytics.Cursor) bool {
+func (d *WaitingDelivery) isAfter(c model.Cursor) bool {
 	own := d.cursor()
 	return own.At > c.At || own.At == c.At && own.Seq > c.Seq
 }

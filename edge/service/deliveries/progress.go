@@ -5,15 +5,14 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/monitoring/status"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/job"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/journal/logops"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
@@ -80,7 +79,7 @@ func (svc *Service) findEvent(ctx context.Context, id, pattern, remedy string) (
 	switch {
 	case errors.Is(err, logops.ErrTooFar):
 		return nil, problem.New(problem.EventUnknown, "event %.140q is not among the most recent events; %s", id, remedy)
-	case errors.Is(err, journal.ErrNotFound), err == nil && len(events) == 0:
+	case errors.Is(err, stream.ErrNotFound), err == nil && len(events) == 0:
 		return nil, problem.New(problem.EventUnknown, "there is no event %.140q", id)
 	}
 	return events, err
@@ -109,10 +108,11 @@ func (svc *Service) ProgressOf(ctx context.Context, who *access.Caller, places [
 }
 
 // follow returns the status of the events' deliveries that the caller can see. A key that is restricted to some channels also
-// waits for the updates that it cannot see, because they are on none of the product's channels.
+// waits for the deliveries on the other channels to which the wedding passes a change on.
 func (svc *Service) follow(ctx context.Context, c op.Caller, events []*event.Event, wait time.Duration) (p Settlement, err error) {
 	all, err := svc.cfg.Engine.Progress(ctx, events, wait, func(integration, channel string) bool {
-		return visible.SeesDelivery(svc.cfg.Registry, c, integration, channel) || c.SomeChannels() && strings.HasPrefix(channel, event.RemindersChannel)
+		passedOn := !slices.ContainsFunc(events, func(ev *event.Event) bool { return ev.Channel == channel })
+		return visible.SeesDelivery(svc.cfg.Registry, c, integration, channel) || c.SomeChannels() && passedOn
 	})
 	unapplied := errors.Is(err, status.ErrUnapplied)
 	if err != nil && !unapplied {

@@ -15,7 +15,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event/priority"
 	"github.com/wedsync/wedsync/actors/queue/submit"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -69,7 +70,7 @@ func (svc *Service) replayDead(ctx context.Context, in *DeadRef) (_ *Replayed, e
 	return &done, err
 }
 
-func (svc *Service) replay(ctx context.Context, b *journal.StoredDeadLetter) (Replayed, error) {
+func (svc *Service) replay(ctx context.Context, b *workqueue.StoredDeadLetter) (Replayed, error) {
 	seq := b.Seq
 	if b.Letter.Incoming != nil {
 		return svc.replayIncoming(ctx, seq)
@@ -81,7 +82,7 @@ func (svc *Service) replay(ctx context.Context, b *journal.StoredDeadLetter) (Re
 	switch {
 	case err == nil, superseded:
 		return Replayed{Seq: seq, Delivery: d.ID, Replay: d.Replay, Superseded: superseded}, nil
-	case errors.Is(err, journal.ErrNotFound):
+	case errors.Is(err, stream.ErrNotFound):
 		return Replayed{}, noLetter(seq)
 	case errors.As(err, &encode), errors.As(err, &settings), errors.Is(err, contract.ErrUnsupported),
 		errors.Is(err, routing.ErrUnknown), errors.Is(err, submit.ErrPassedOver):
@@ -126,7 +127,7 @@ func (svc *Service) replayMany(ctx context.Context, in *op.Body[ReplayManyInputB
 }
 
 // superseded reports, for each dead letter, whether a later one in the list replaces it.
-func superseded(letters []journal.StoredDeadLetter) []bool {
+func superseded(letters []workqueue.StoredDeadLetter) []bool {
 	type about struct{ integration, recipient, channel string }
 	late, of := make([]bool, len(letters)), map[about][]int{}
 	keyOf := func(d *event.Delivery) about { return about{d.Integration, d.Recipient, d.Channel} }
@@ -142,7 +143,7 @@ func superseded(letters []journal.StoredDeadLetter) []bool {
 
 // replayOne replays a dead letter and stores the result in one. It returns only errors that are not specific
 // to this dead letter.
-func (svc *Service) replayOne(ctx context.Context, b *journal.StoredDeadLetter, one *ReplayedOne) error {
+func (svc *Service) replayOne(ctx context.Context, b *workqueue.StoredDeadLetter, one *ReplayedOne) error {
 	done, err := svc.replay(ctx, b)
 	switch one.Superseded = done.Superseded; {
 	case err == nil:

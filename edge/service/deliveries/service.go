@@ -15,7 +15,8 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/analytics/model"
+	"github.com/wedsync/wedsync/cluster/journal/workqueue"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/webhook"
@@ -49,8 +50,8 @@ type Engine interface {
 // Log is implemented by *journal.Journal.
 type Log interface {
 	EventAt(ctx context.Context, seq uint64) (*event.Event, error)
-	DeadLetters(ctx context.Context, q journal.DeadQuery) ([]journal.StoredDeadLetter, error)
-	DeadLetter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error)
+	DeadLetters(ctx context.Context, q workqueue.DeadQuery) ([]workqueue.StoredDeadLetter, error)
+	DeadLetter(ctx context.Context, seq uint64) (*workqueue.StoredDeadLetter, error)
 	RemoveDeadLetter(ctx context.Context, seq uint64) error
 	RecordBounds(ctx context.Context) (first, last uint64, err error)
 	Records(ctx context.Context, after uint64, limit int, wait time.Duration) ([]event.RecordEntry, error)
@@ -59,7 +60,7 @@ type Log interface {
 
 // Analytics is implemented by *analytics.Store.
 type Analytics interface {
-	Deliveries(ctx context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error)
+	Deliveries(ctx context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, model.Cursor, error)
 	Attempts(ctx context.Context, deliveryID string) ([]analytics.AttemptRow, error)
 	Receipts(ctx context.Context, deliveryID string) ([]analytics.ReceiptRow, error)
 	Messages(ctx context.Context, deliveryID string) ([]analytics.MessageRow, error)

@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/team"
 	"github.com/wedsync/wedsync/actors/wedding/tracking"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/op"
@@ -229,7 +229,7 @@ func (svc *Service) replaceChannels(ctx context.Context, link *access.Invitation
 			chargedTo = tenant
 		}
 		// There is nothing to replace, so the link must work even if the log is full.
-		if err := svc.cfg.Calendars.SetChannels(ctx, link.Owner, link.Patterns(), chargedTo); !errors.Is(err, journal.ErrFull) {
+		if err := svc.cfg.Calendars.SetChannels(ctx, link.Owner, link.Patterns(), chargedTo); !errors.Is(err, stream.ErrFull) {
 			return err
 		}
 		return nil

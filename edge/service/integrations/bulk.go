@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/pipeline/profiles"
 	"github.com/wedsync/wedsync/actors/pipeline/resend"
 	"github.com/wedsync/wedsync/actors/queue/submit"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -166,7 +166,7 @@ func profilesProblem(err error, syncID string) error {
 		return problem.New(problem.IntegrationDisabled, "enable the integration first").Because(err)
 	case errors.Is(err, profiles.ErrSyncReused):
 		return problem.New(problem.SyncReused, "%v", err)
-	case errors.Is(err, journal.ErrNotFound):
+	case errors.Is(err, stream.ErrNotFound):
 		return noSync(syncID)
 	}
 	return err

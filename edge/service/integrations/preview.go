@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -79,7 +79,7 @@ func (svc *Service) messageFailure(ev *event.Event, mapped json.RawMessage) stri
 	return ""
 }
 
-// previewUpdate replaces the preview of an event that is not routed to an integration, if an update would bring its change there.
+// previewUpdate replaces the preview of an event that is not routed to an integration, if the wedding would pass its change on to it.
 func (svc *Service) previewUpdate(ctx context.Context, ev *event.Event, p *routing.Preview) error {
 	caller := op.CallerOf(ctx).Caller
 	updates, err := svc.cfg.Weddings.PreviewUpdates(ctx, ev, func(e *wedding.Entry) bool { return visible.SeesWedding(caller, e) })
@@ -89,7 +89,7 @@ func (svc *Service) previewUpdate(ctx context.Context, ev *event.Event, p *routi
 		}
 		found, err := svc.cfg.Engine.Preview(update, p.Integration)
 		if found.Sends || err != nil {
-			found.Detail = cmp.Or(found.Detail, "the change follows about two seconds later, as an update on "+update.Channel)
+			found.Detail = cmp.Or(found.Detail, "the wedding passes the change on to "+update.Channel)
 			*p = found
 			return err
 		}
@@ -139,7 +139,7 @@ func (svc *Service) previewed(ctx context.Context, b *PreviewedEvent) (*event.Ev
 	}
 	ev, err := svc.cfg.Log.EventAt(ctx, b.Seq)
 	switch {
-	case errors.Is(err, journal.ErrNotFound):
+	case errors.Is(err, stream.ErrNotFound):
 	case err != nil:
 		return nil, err
 	case ev.Channel == b.Channel:

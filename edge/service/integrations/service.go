@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -58,7 +58,7 @@ type Engine interface {
 // Log is implemented by *journal.Journal.
 type Log interface {
 	EventAt(ctx context.Context, seq uint64) (*event.Event, error)
-	HistoryFrom(ctx context.Context, pattern string, after uint64, limit int) ([]journal.Entry, error)
+	HistoryFrom(ctx context.Context, pattern string, after uint64, limit int) ([]eventlog.Entry, error)
 	DeadCounts(ctx context.Context) (map[string]uint64, error)
 }
 

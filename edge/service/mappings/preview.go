@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/eventlog"
 	"github.com/wedsync/wedsync/edge/op"
 )
 
@@ -59,16 +59,16 @@ func (svc *Service) previewMapping(ctx context.Context, in *op.Body[PreviewMappi
 
 // newestOf returns the newest events on channels that match any of the patterns, oldest first.
 func (svc *Service) newestOf(ctx context.Context, patterns []string, limit int) ([]*event.Event, error) {
-	var entries []journal.Entry
+	var entries []eventlog.Entry
 	for _, p := range patterns {
 		more, err := svc.cfg.Channels.Recent(ctx, p, limit)
 		if err != nil {
 			return nil, err
 		}
-		entries = append(entries, slices.DeleteFunc(more, func(e journal.Entry) bool { return event.Hides(p, e.Channel) })...)
+		entries = append(entries, slices.DeleteFunc(more, func(e eventlog.Entry) bool { return event.Hides(p, e.Channel) })...)
 	}
-	slices.SortFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(a.Seq, b.Seq) })
-	entries = slices.CompactFunc(entries, func(a, b journal.Entry) bool { return a.Seq == b.Seq })
+	slices.SortFunc(entries, func(a, b eventlog.Entry) int { return cmp.Compare(a.Seq, b.Seq) })
+	entries = slices.CompactFunc(entries, func(a, b eventlog.Entry) bool { return a.Seq == b.Seq })
 	entries = entries[max(0, len(entries)-limit):]
 	events := make([]*event.Event, 0, len(entries))
 	for _, e := range entries {

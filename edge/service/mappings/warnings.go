@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/internal/lists"
@@ -32,6 +33,7 @@ func (svc *Service) mappingWarnings(m *event.Mapping) (all []problem.Field) {
 	if len(present) == 0 {
 		return all
 	}
+	all = append(all, svc.introductionWarnings(m, present)...)
 	for i, name := range m.Types {
 		understood := false
 		var taken []string
@@ -49,6 +51,24 @@ func (svc *Service) mappingWarnings(m *event.Mapping) (all []problem.Field) {
 		}
 	}
 	return all
+}
+
+// introductionWarnings warns if a mapping sends a supplier's webhook some updates, but none that could introduce a wedding to it.
+func (svc *Service) introductionWarnings(m *event.Mapping, targets []event.Target) []problem.Field {
+	introduces := func(name string) bool {
+		return facts.IsUpdate(name) && name != event.TypeWeddingCancelled && !strings.HasPrefix(name, "booking.")
+	}
+	hasWebhook := func(t event.Target) bool {
+		return slices.ContainsFunc(svc.targetIntegrations(t), func(in event.Integration) bool { return in.Vendor == "webhook" && !in.Chat })
+	}
+	tooNarrow := slices.ContainsFunc(m.Types, facts.IsUpdate) && !slices.ContainsFunc(m.Types, introduces)
+	if !tooNarrow || !strings.HasPrefix(m.Pattern, "supplier:") || !slices.ContainsFunc(targets, hasWebhook) {
+		return nil
+	}
+	return []problem.Field{{
+		Field:  "types",
+		Reason: "none of these can introduce a wedding, so a webhook gets nothing when its supplier is added to one; add " + event.TypeTimelineUpdated,
+	}}
 }
 
 // supports reports whether any integration that the target selects, now or later, supports the event type. It

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/planning/contacts"
 	"github.com/wedsync/wedsync/actors/planning/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/journal/eraser"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
@@ -51,7 +51,7 @@ type Analytics interface {
 	DataOf(ctx context.Context, who *event.DataSubject, found func(kind string, row []byte)) error
 	EraseAgency(ctx context.Context, agency string) error
 	RefreshWeddings(ctx context.Context) error
-	RecopyWeddings(ctx context.Context, changes analytics.WeddingChanges) error
+	RecopyWeddings(ctx context.Context, changes model.WeddingChanges) error
 }
 
 // Calendars searches the portal's stores. Its methods call found for each item that mentions the subject, and return their number.

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -27,22 +29,22 @@ type LiveInput struct {
 
 // LiveReport is like the /api/slo report, but built from the nodes' in-memory counts.
 type LiveReport struct {
-	Source string              `json:"source" enum:"live" doc:"The counts come from the nodes' memory. A node's counts are lost when it restarts."`
-	By     analytics.Dimension `json:"by"`
-	Since  time.Time           `json:"since" doc:"The start of the period that the counts cover."`
-	Now    time.Time           `json:"now"`
-	Silent []string            `json:"silent" nullable:"false" doc:"Nodes that did not respond. Their counts are missing."`
-	Pace   *live.Pace          `json:"pace,omitempty" doc:"Throughput over the last one to two minutes. Only with by=overall."`
-	Rows   []LiveRow           `json:"rows" nullable:"false"`
+	Source string          `json:"source" enum:"live" doc:"The counts come from the nodes' memory. A node's counts are lost when it restarts."`
+	By     model.Dimension `json:"by"`
+	Since  time.Time       `json:"since" doc:"The start of the period that the counts cover."`
+	Now    time.Time       `json:"now"`
+	Silent []string        `json:"silent" nullable:"false" doc:"Nodes that did not respond. Their counts are missing."`
+	Pace   *live.Pace      `json:"pace,omitempty" doc:"Throughput over the last one to two minutes. Only with by=overall."`
+	Rows   []LiveRow       `json:"rows" nullable:"false"`
 }
 
 // LiveRow is a row of a [LiveReport].
 type LiveRow struct {
 	Key string `json:"key"`
 	liveCounts
-	Success analytics.SLI `json:"success"`
-	Latency analytics.SLI `json:"latency"`
-	Minutes []liveMinute  `json:"minutes,omitempty"`
+	Success model.SLI    `json:"success"`
+	Latency model.SLI    `json:"latency"`
+	Minutes []liveMinute `json:"minutes,omitempty"`
 }
 
 type liveMinute struct {
@@ -58,11 +60,11 @@ type liveCounts struct {
 }
 
 func (svc *Service) live(ctx context.Context, in *LiveInput) (*LiveReport, error) {
-	q := live.Query{By: analytics.Dimension(in.By), Key: in.Key, Last: in.Last, Series: in.Minutes}
+	q := live.Query{By: model.Dimension(in.By), Key: in.Key, Last: in.Last, Series: in.Minutes}
 	if err := q.Validate(); err != nil {
 		return nil, problem.New(problem.FieldInvalid, "%v", err)
 	}
-	if q.By == analytics.ByIntegration && q.Series && q.Key == "" {
+	if q.By == model.ByIntegration && q.Series && q.Key == "" {
 		return nil, problem.New(problem.FieldInvalid, "minutes=true with by=integration requires key; set it to an integration id")
 	}
 	if err := mayGroupBy(ctx, q.By); err != nil {
@@ -70,7 +72,7 @@ func (svc *Service) live(ctx context.Context, in *LiveInput) (*LiveReport, error
 	}
 	report, silent := svc.cfg.Engine.Live(ctx, q)
 	out := LiveReport{Source: "live", By: q.By, Since: report.Since, Now: svc.cfg.Now().UTC(), Silent: append([]string{}, silent...), Rows: []LiveRow{}}
-	if q.By == analytics.ByOverall {
+	if q.By == model.ByOverall {
 		last, _ := svc.cfg.Engine.Live(ctx, live.Query{By: q.By, Last: live.PaceMinutes})
 		out.Pace = new(last.Pace(out.Now))
 	}
@@ -83,7 +85,7 @@ func (svc *Service) live(ctx context.Context, in *LiveInput) (*LiveReport, error
 	}
 	c := op.CallerOf(ctx)
 	for _, r := range report.Rows {
-		if q.By != analytics.ByIntegration || visible.Reachable(svc.cfg.Registry, c, r.Key) {
+		if q.By != model.ByIntegration || visible.Reachable(svc.cfg.Registry, c, r.Key) {
 			out.Rows = append(out.Rows, liveRowOf(&r, late[r.Key], in.Minutes))
 		}
 	}
@@ -92,18 +94,18 @@ func (svc *Service) live(ctx context.Context, in *LiveInput) (*LiveReport, error
 }
 
 // sloLive builds an SLO report from the nodes' live counts when ClickHouse is unavailable. The report includes why.
-func (svc *Service) sloLive(ctx context.Context, q analytics.SLOQuery, code, why string) (analytics.SLOReport, error) {
+func (svc *Service) sloLive(ctx context.Context, q analytics.SLOQuery, code, why string) (model.SLOReport, error) {
 	if (live.Query{By: q.By, Last: 1}).Validate() != nil {
-		return analytics.SLOReport{}, problem.New(code, "%s. Reports by %s need ClickHouse; reports by overall, vendor and integration are available for the last hour", why, q.By)
+		return model.SLOReport{}, problem.New(code, "%s. Reports by %s need ClickHouse; reports by overall, vendor and integration are available for the last hour", why, q.By)
 	}
 	c, silent := op.CallerOf(ctx), map[string]bool{}
-	report := live.Objectives(q, func(q live.Query) live.Report {
+	report := live.Objectives(live.SLOQuery{By: cmp.Or(q.By, model.ByOverall), Since: q.Since, Now: q.Now, Late: q.Late}, func(q live.Query) live.Report {
 		counted, missing := svc.cfg.Engine.Live(ctx, q)
 		for _, node := range missing {
 			silent[node] = true
 		}
 		counted.Rows = slices.DeleteFunc(counted.Rows, func(r live.Row) bool {
-			return q.By == analytics.ByIntegration && !visible.Reachable(svc.cfg.Registry, c, r.Key)
+			return q.By == model.ByIntegration && !visible.Reachable(svc.cfg.Registry, c, r.Key)
 		})
 		return counted
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/settings"
@@ -39,21 +40,21 @@ type Config struct {
 // Engine is implemented by *actors.System.
 type Engine interface {
 	Live(ctx context.Context, q live.Query) (sum live.Report, silent []string)
-	Late(ctx context.Context, by analytics.Dimension) map[string]uint64
+	Late(ctx context.Context, by model.Dimension) map[string]uint64
 }
 
 // Analytics is implemented by *analytics.Store.
 type Analytics interface {
-	SLO(ctx context.Context, q analytics.SLOQuery) (analytics.SLOReport, error)
+	SLO(ctx context.Context, q analytics.SLOQuery) (model.SLOReport, error)
 	Series(ctx context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error)
 	Summary(ctx context.Context, since time.Time) ([]analytics.IntegrationSummary, error)
-	Audit(ctx context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, analytics.Cursor, error)
+	Audit(ctx context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, model.Cursor, error)
 	DeletedIntegrations(ctx context.Context, owner map[string]string) (map[string]string, error)
 }
 
 // Service has the operations. Its fields are those that in-process callers use. It is safe for concurrent use.
 type Service struct {
-	SLO       op.Func[SLOInput, analytics.SLOReport]
+	SLO       op.Func[SLOInput, model.SLOReport]
 	Series    op.Func[SeriesInput, analytics.SLOSeries]
 	Live      op.Func[LiveInput, LiveReport]
 	Audit     op.Func[AuditFilter, op.Page[analytics.AuditRow]]

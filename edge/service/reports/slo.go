@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/op/period"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -44,16 +45,16 @@ type summaryInput struct {
 	Since string `query:"since" doc:"An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data."`
 }
 
-func (svc *Service) slo(ctx context.Context, in *SLOInput) (*analytics.SLOReport, error) {
+func (svc *Service) slo(ctx context.Context, in *SLOInput) (*model.SLOReport, error) {
 	report, err := svc.sloReport(ctx, in)
 	report.TimeZone = in.TimeZone
 	svc.addNames(ctx, &report)
-	slices.SortStableFunc(report.Rows, func(a, b analytics.SLORow) int { return analytics.CompareStandings(&a.Standing, &b.Standing) })
+	slices.SortStableFunc(report.Rows, func(a, b model.SLORow) int { return model.CompareStandings(&a.Standing, &b.Standing) })
 	return &report, err
 }
 
 // sloReport returns the report from ClickHouse, or else from the nodes' counts.
-func (svc *Service) sloReport(ctx context.Context, in *SLOInput) (none analytics.SLOReport, err error) {
+func (svc *Service) sloReport(ctx context.Context, in *SLOInput) (none model.SLOReport, err error) {
 	now := svc.cfg.Now().UTC()
 	q, err := svc.sloQuery(ctx, in.SLOFilter, now)
 	if err != nil {
@@ -68,7 +69,7 @@ func (svc *Service) sloReport(ctx context.Context, in *SLOInput) (none analytics
 		q.Late = svc.cfg.Engine.Late(ctx, q.By)
 		maps.DeleteFunc(q.Late, func(key string, _ uint64) bool { return q.Among != nil && !slices.Contains(q.Among, key) })
 	}
-	fallBack := func(code, why string) (analytics.SLOReport, error) {
+	fallBack := func(code, why string) (model.SLOReport, error) {
 		if q.Agency != "" {
 			return none, problem.New(code, "%s. An agency's report needs ClickHouse; use by=integration to see the last hour", why)
 		}
@@ -100,11 +101,11 @@ func (svc *Service) sloReport(ctx context.Context, in *SLOInput) (none analytics
 
 // sloQuery builds an SLO query that is limited to the caller's agency, or to the integrations that the caller can access.
 func (svc *Service) sloQuery(ctx context.Context, in SLOFilter, now time.Time) (q analytics.SLOQuery, err error) {
-	q = analytics.SLOQuery{By: analytics.Dimension(in.By), Now: now}
+	q = analytics.SLOQuery{By: model.Dimension(in.By), Now: now}
 	if q.Owner, q.Publisher, err = in.Resolve(ctx); err != nil {
 		return q, err
 	}
-	if c := op.CallerOf(ctx); c.Agency() != "" && q.By != analytics.ByIntegration && q.By != analytics.ByPublisher {
+	if c := op.CallerOf(ctx); c.Agency() != "" && q.By != model.ByIntegration && q.By != model.ByPublisher {
 		q.Agency = c.Agency()
 	} else {
 		q.Among, err = visible.IntegrationIDs(svc.cfg.Registry, c), mayGroupBy(ctx, q.By)
@@ -121,8 +122,8 @@ func (svc *Service) sloQuery(ctx context.Context, in SLOFilter, now time.Time) (
 }
 
 // mayGroupBy returns a problem if a restricted caller asks for a dimension that mixes owners.
-func mayGroupBy(ctx context.Context, by analytics.Dimension) error {
-	if by == analytics.ByIntegration {
+func mayGroupBy(ctx context.Context, by model.Dimension) error {
+	if by == model.ByIntegration {
 		return nil
 	}
 	return op.RequireAllOwners(ctx, "by="+string(by)+" covers all owners (use by=integration)")
@@ -134,7 +135,7 @@ func (svc *Service) series(ctx context.Context, in *SeriesInput) (*analytics.SLO
 	if err := cmp.Or(err, invalid); err != nil {
 		return nil, err
 	}
-	if q.By == analytics.ByIntegration && !visible.Reachable(svc.cfg.Registry, op.CallerOf(ctx), in.Key) {
+	if q.By == model.ByIntegration && !visible.Reachable(svc.cfg.Registry, op.CallerOf(ctx), in.Key) {
 		return nil, visible.NoIntegration(in.Key)
 	}
 	series, err := s.Series(ctx, q, in.Key)

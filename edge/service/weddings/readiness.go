@@ -1,7 +1,6 @@
 package weddings
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -95,7 +94,7 @@ func (svc *Service) Readiness(ctx context.Context, weddings []FoundWedding) (all
 		g.SetLimit(visible.RowReaders)
 		for i := range weddings {
 			g.Go(func() (err error) {
-				all[i], err = svc.readinessOf(ctx, dir, &weddings[i])
+				all[i], err = svc.readinessOf(ctx, dir, weddings[i].ID)
 				return err
 			})
 		}
@@ -105,17 +104,12 @@ func (svc *Service) Readiness(ctx context.Context, weddings []FoundWedding) (all
 }
 
 // readinessOf returns nil if the wedding is missing or hidden.
-func (svc *Service) readinessOf(ctx context.Context, dir wedding.Directory, found *FoundWedding) (*readiness.Readiness, error) {
-	w, _, err := visible.ReadWedding(ctx, svc.cfg.Weddings, found.ID)
+func (svc *Service) readinessOf(ctx context.Context, dir wedding.Directory, id string) (*readiness.Readiness, error) {
+	w, _, err := visible.ReadWedding(ctx, svc.cfg.Weddings, id)
 	if errors.Is(err, facts.ErrNotFound) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	r := cmp.Or(w.Checker().Readiness(w.Bind(dir), func(string) string { return "" }),
-		&readiness.Readiness{ID: found.ID, Couple: found.Couple, Start: found.Start, Place: found.Place, Status: found.Status})
-	if w.Snapshot().Over(svc.cfg.Now()) {
-		r = &readiness.Readiness{ID: r.ID, Couple: r.Couple, Start: r.Start, Place: r.Place, Status: r.Status, People: r.People, Confirmed: r.Confirmed}
-	}
-	return r, nil
+	return w.Checker().Listing(w.Bind(dir), svc.cfg.Now()), nil
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/internal/latency"
@@ -43,7 +43,7 @@ func urgentOf(changes []*change) (u Urgent) {
 		}
 		wait := c.completed.Sub(c.due)
 		took = append(took, wait)
-		if wait <= analytics.LatencyLimit {
+		if wait <= model.LatencyLimit {
 			u.InTime++
 		}
 	}
@@ -82,7 +82,7 @@ func (r *Result) countDeliveries(c *change) {
 	r.Due += teamSize
 	r.Arrived += teamSize - c.missing
 	for _, d := range &c.deliveries {
-		if len(d.arrivals) > 0 && d.arrivals[0].Sub(c.due) <= analytics.LatencyLimit {
+		if len(d.arrivals) > 0 && d.arrivals[0].Sub(c.due) <= model.LatencyLimit {
 			r.InTime++
 		}
 	}

@@ -1,15 +1,11 @@
 package surge
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -17,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 // MaxConnections limits concurrent publishes. Further changes wait in the generator, and count as backlog.
@@ -42,8 +39,7 @@ type Generator struct {
 	distant, today rotation
 
 	url     string
-	server  *http.Server
-	serving sync.WaitGroup
+	sink    *rig.Sink
 	latency atomic.Int64           // of the webhooks, in nanoseconds
 	ledger  atomic.Pointer[ledger] // of the current measurement
 }
@@ -62,9 +58,8 @@ func (r *rotation) next(due time.Time) *change {
 }
 
 // Start starts the webhooks. Call [Generator.Populate] before the first measurement, and [Generator.Close] after the last.
-func Start(ctx context.Context, cfg Config) *Generator {
-	listener := must.Get(new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(cmp.Or(cfg.Host, "127.0.0.1"), "0")))
-	g := &Generator{name: cfg.Name, url: "http://" + listener.Addr().String()}
+func Start(cfg Config) *Generator {
+	g := &Generator{name: cfg.Name, sink: &rig.Sink{Host: cfg.Host}}
 	now := time.Now().UTC().Truncate(time.Minute)
 	g.distant.weddings = distantWeddings(cfg.Name, cfg.Weddings, now)
 	g.today.weddings = imminentWeddings(cfg.Name, now)
@@ -73,15 +68,13 @@ func Start(ctx context.Context, cfg Config) *Generator {
 		g.nodes = append(g.nodes, &nodeproc.Client{URL: n.URL, Key: n.Key, HTTP: &http.Client{Timeout: publishTimeout, Transport: pool}})
 	}
 	g.newLedger()
-	g.server = &http.Server{Handler: http.HandlerFunc(g.receive)}
-	g.serving.Go(func() { _ = g.server.Serve(listener) })
+	g.url = must.Get(g.sink.Webhooks(g.receive))
 	return g
 }
 
 // Close stops the webhooks. The nodes keep the generator's data.
 func (g *Generator) Close() {
-	_ = g.server.Close()
-	g.serving.Wait()
+	g.sink.Close()
 	for _, n := range g.nodes {
 		n.Close()
 	}
@@ -90,13 +83,12 @@ func (g *Generator) Close() {
 // SetLatency sets how long the webhooks take to respond.
 func (g *Generator) SetLatency(d time.Duration) { g.latency.Store(int64(d)) }
 
-// receive accepts every call. Unlike the simulators in package vendors, it checks nothing, which leaves the CPU to the nodes.
-func (g *Generator) receive(_ http.ResponseWriter, r *http.Request) {
-	_, _ = io.Copy(io.Discard, r.Body)
-	if d := time.Duration(g.latency.Load()); d > 0 && nodeproc.Sleep(r.Context(), d) != nil {
-		return
+// receive accepts every call, unless the node hangs up before the response.
+func (g *Generator) receive(c *rig.Call) (status int) {
+	if c.Delay(time.Duration(g.latency.Load())) {
+		g.ledger.Load().received(c.DeliveryID)
 	}
-	g.ledger.Load().received(r.Header.Get("Webhook-Id"))
+	return http.StatusOK
 }
 
 // newLedger begins a measurement.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/rig"
 )
 
 const (
@@ -49,7 +50,6 @@ type run struct {
 	g      *Generator
 	ledger *ledger
 	begun  time.Time
-	tasks  sync.WaitGroup
 }
 
 // Run offers the surge, and then half of the capacity until the backlog is gone. It does not wait for responses, and does
@@ -58,11 +58,12 @@ func (g *Generator) Run(ctx context.Context, p Plan) *Result {
 	r := &run{Plan: p, g: g, ledger: g.newLedger(), begun: time.Now()}
 	res := &Result{Capacity: p.Capacity, Times: p.Times, Lasts: p.Lasts.Seconds()}
 	offering, stop := context.WithCancel(ctx)
-	r.tasks.Go(func() { r.offer(offering, &g.distant, r.interval) })
-	r.tasks.Go(func() { r.offer(offering, &g.today, func(time.Duration) time.Duration { return urgentEvery }) })
+	var loops sync.WaitGroup
+	loops.Go(func() { r.offer(offering, &g.distant, r.interval) })
+	loops.Go(func() { r.offer(offering, &g.today, func(time.Duration) time.Duration { return urgentEvery }) })
 	res.Samples, res.Recovered = r.watch(ctx)
 	stop()
-	r.tasks.Wait()
+	loops.Wait()
 	for end := time.Now().Add(p.Settle); r.ledger.totals().backlog > 0 && time.Now().Before(end); {
 		<-time.After(100 * time.Millisecond)
 	}
@@ -85,19 +86,22 @@ func (r *run) interval(at time.Duration) time.Duration {
 // change never waits in the generator behind ordinary ones.
 func (r *run) offer(ctx context.Context, from *rotation, interval func(at time.Duration) time.Duration) {
 	connections := make(chan struct{}, MaxConnections)
-	for at := time.Duration(0); nodeproc.Sleep(ctx, time.Until(r.begun.Add(at))) == nil; at += interval(at) {
-		c := from.next(r.begun.Add(at))
-		r.ledger.offer(c)
-		r.tasks.Go(func() {
-			connections <- struct{}{}
-			defer func() { <-connections }()
-			if ctx.Err() != nil {
-				r.ledger.published(c, nil, errWithdrawn)
-				return
-			}
-			_ = r.g.publish(ctx, r.ledger, c) // the ledger has the error
-		})
+	times := func(yield func(time.Time) bool) {
+		for at := time.Duration(0); yield(r.begun.Add(at)); {
+			at += interval(at)
+		}
 	}
+	rig.OpenLoop(ctx, times, func(_ int, due time.Time) {
+		c := from.next(due)
+		r.ledger.offer(c)
+		connections <- struct{}{}
+		defer func() { <-connections }()
+		if ctx.Err() != nil {
+			r.ledger.published(c, nil, errWithdrawn)
+			return
+		}
+		_ = r.g.publish(ctx, r.ledger, c) // the ledger has the error
+	})
 }
 
 // errWithdrawn is the outcome of a change that was still in the generator when the load ended.

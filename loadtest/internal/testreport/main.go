@@ -3,30 +3,37 @@
 //
 // Usage:
 //
-//	go test -json ./... | go run ./loadtest/internal/testreport [-target test] [-later PACKAGES]
+//	go test -json ./... | go run ./loadtest/internal/testreport [-target test] [-left FILE]
 //
-// The exit code is 1 if a test or a package failed, if no tier runs a test, or if no test ran although no part was missing.
+// The exit code is 1 if a test or a package failed, or if no test ran although no part was missing.
 package main
 
 import (
 	"flag"
 	"fmt"
 	"os"
-	"strings"
 	"time"
 )
 
 func main() {
 	target := flag.String("target", "test", "the make target that reruns a failed test")
-	later := flag.String("later", "", `the packages in which "make verify" runs the tests of whole nodes, separated by spaces`)
+	left := flag.String("left", "", `the file in which a successful run lists the tests that it has left to "make verify"`)
 	flag.Parse()
 	r := newReport(os.Stdout, *target, time.Now)
-	r.later.packages = strings.Fields(*later)
 	if err := r.read(os.Stdin); err != nil {
-		fmt.Fprintln(os.Stderr, "testreport:", err)
-		os.Exit(1)
+		fail(err)
 	}
 	if !r.summarize() {
 		os.Exit(1)
 	}
+	if *left != "" {
+		if err := os.WriteFile(*left, []byte(r.later.list()), 0o600); err != nil {
+			fail(err)
+		}
+	}
+}
+
+func fail(err error) {
+	fmt.Fprintln(os.Stderr, "testreport:", err)
+	os.Exit(1)
 }

@@ -71,7 +71,7 @@ type report struct {
 func newReport(out io.Writer, target string, now func() time.Time) *report {
 	return &report{
 		out: out, target: target, now: now, start: now(), packages: map[string]*testPackage{},
-		missing: missingParts{}, later: laterTests{tests: map[string]map[string]bool{}},
+		missing: missingParts{}, later: laterTests{},
 	}
 }
 
@@ -175,7 +175,7 @@ func (p *testPackage) write(test, output string) {
 func (r *report) finishTest(dir, test, action string) {
 	p := r.packages[dir]
 	switch {
-	case action != "fail" && r.later.tests[dir][test]: // it is counted there
+	case action != "fail" && r.later[laterKey(dir, test)]: // it is counted there
 	case action == "pass":
 		p.passed++
 		r.passed++
@@ -226,10 +226,11 @@ func (r *report) summarize() bool {
 	}
 	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), r.skipped)
 	r.missing.list(r.out)
-	if complete := r.later.summarize(r.out); !complete || len(r.failures) > 0 {
+	r.later.summarize(r.out)
+	if len(r.failures) > 0 {
 		return false
 	}
-	if r.passed+len(r.missing)+len(r.later.tests) == 0 {
+	if r.passed+len(r.missing)+len(r.later) == 0 {
 		fmt.Fprintln(r.out, "No test ran. Check PKG, and RUN, which must match a test's whole name.")
 		return false
 	}

@@ -22,6 +22,7 @@ func TestReport(t *testing.T) {
 		events []testEvent
 		ok     bool
 		want   []string
+		left   string
 	}{
 		"all pass": {
 			events: []testEvent{{Action: "pass", Package: edge, Elapsed: 1.5}},
@@ -74,18 +75,13 @@ func TestReport(t *testing.T) {
 				{Action: "output", Package: edge, Test: "TestNode/case", Output: "    node_test.go:7: left to make verify\n"},
 				{Action: "pass", Package: edge, Test: "TestNode"},
 				{Action: "pass", Package: edge},
-			},
-			ok:   true,
-			want: []string{"1 passed, 0 failed, 0 skipped", `"make verify" adds 1 more tests`},
-		},
-		"a test belongs to no tier": {
-			events: []testEvent{
-				{Action: "pass", Package: edge},
 				{Action: "output", Package: module + "cluster", Test: "TestNode", Output: "    node_test.go:7: left to make verify\n"},
 				{Action: "skip", Package: module + "cluster", Test: "TestNode"},
 				{Action: "pass", Package: module + "cluster"},
 			},
-			want: []string{"FAIL cluster: no tier runs TestNode"},
+			ok:   true,
+			want: []string{"1 passed, 0 failed, 0 skipped", `"make verify" adds 2 variants`},
+			left: "./cluster TestNode\n./edge TestNode\n",
 		},
 		"the input ends early": {want: []string{"FAIL edge"}},
 	} {
@@ -100,12 +96,14 @@ func TestReport(t *testing.T) {
 				}
 			}
 			r := newReport(&out, "race", time.Now)
-			r.later.packages = []string{"./edge"}
 			if err := r.read(strings.NewReader(in.String())); err != nil {
 				t.Fatal(err)
 			}
 			if ok := r.summarize(); ok != c.ok {
 				t.Errorf("summarize returned %t, want %t", ok, c.ok)
+			}
+			if left := r.later.list(); left != c.left {
+				t.Errorf("the tests that are left: got %q, want %q", left, c.left)
 			}
 			for _, want := range c.want {
 				if !strings.Contains(out.String(), want) || strings.Contains(out.String(), "chatter") {

@@ -3,6 +3,7 @@ package manual
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -27,8 +28,12 @@ import (
 
 // The code blocks of docs/build/embedding.md.
 
-func embed(ctx context.Context) error {
-	n, err := node.Start(ctx, node.Config{Data: "data", ClickHouse: node.ClickHouseConfig{DSN: node.ClickHouseOff}})
+func embed(ctx context.Context, dir string) error {
+	n, err := node.Start(ctx, node.Config{
+		Data:       dir,
+		HTTP:       node.HTTPConfig{Addr: "127.0.0.1:0"},
+		ClickHouse: node.ClickHouseConfig{DSN: node.ClickHouseOff},
+	})
 	if err != nil {
 		return err
 	}
@@ -47,7 +52,7 @@ func TestPhotographerIsTold(t *testing.T) {
 
 	n := nodetest.Start(t)
 	settings, _ := json.Marshal(map[string]string{"url": crm.URL})
-	_, err := n.Registry.Put(t.Context(), event.Integration{ID: "crm", Vendor: "studiocloud", Settings: settings})
+	_, err := n.Registry.Put(t.Context(), event.Integration{ID: "crm", Vendor: "studiocloud", Everybody: true, Settings: settings})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,6 +93,14 @@ func useNode(ctx context.Context, n *node.Node) (string, event.Secret, error) {
 		_ *journal.Journal   = n.Journal
 	)
 	return n.URL(), n.APIKey(), n.Ready(ctx)
+}
+
+func restart(ctx context.Context, n *node.Node) (*node.Node, error) {
+	<-n.Done()
+	if err := n.Close(); !errors.Is(err, node.ErrRestart) {
+		return nil, err
+	}
+	return node.Start(ctx, n.Config())
 }
 
 func skipAWeek(t *testing.T, monday time.Time) error {

@@ -248,7 +248,10 @@ func WithPayload(tb testing.TB, ev *event.Event, fields map[string]any) *event.E
 // EncodeError asserts that the event cannot be encoded, because of the field.
 func EncodeError(t *testing.T, conn contract.Connection, ev *event.Event, field string) {
 	t.Helper()
-	_, err := conn.Encode(ev)
+	body, err := conn.Encode(ev)
+	if err == nil && contract.FormatOf(conn) != nil { // a missing field is refused only if no wedding supplies it
+		_, err = conn.Call(&event.Delivery{EventType: ev.Type, WeddingID: ev.WeddingID, Body: body}, ev.OccurredAt)
+	}
 	var encode *contract.EncodeError
 	if !errors.As(err, &encode) || encode.Field != field || encode.Reason == "" {
 		t.Errorf("Encode(%s) gives %v, want an EncodeError of field %q", ev.Payload, err, field)

@@ -72,7 +72,7 @@ func (p Object) Text(name string) (string, error) {
 func (p Object) Need(name string) (string, error) {
 	s, err := p.Text(name)
 	if err == nil && s == "" {
-		err = &contract.EncodeError{Field: name, Reason: "is missing"}
+		err = &contract.EncodeError{Field: name, Reason: contract.ReasonMissing}
 	}
 	return s, err
 }
@@ -94,7 +94,7 @@ func (p Object) NeedMoment(name string) (event.Moment, error) {
 func (p Object) NeedInt(name string) (int, error) {
 	n, given, err := p.Int(name)
 	if err == nil && !given {
-		err = &contract.EncodeError{Field: name, Reason: "is missing"}
+		err = &contract.EncodeError{Field: name, Reason: contract.ReasonMissing}
 	}
 	return n, err
 }

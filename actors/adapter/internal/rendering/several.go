@@ -12,7 +12,7 @@ import (
 // of several weddings. Otherwise it returns nil.
 func Batch(events []*event.Event) (groups [][]*event.Event) {
 	for _, ev := range events {
-		standalone := ev.Type != event.WeddingUpdate && (ev.Intent == nil || !ev.Intent.Combine)
+		standalone := ev.Type != event.WeddingUpdate && (ev.Intent == nil || !ev.Intent.Combine && !ev.Intent.Together)
 		if ev.Current == nil || standalone {
 			return nil
 		}

@@ -43,10 +43,13 @@ type Form struct {
 	ReceivesOnly bool
 }
 
-// Open starts to read an integration's settings and secrets.
-func Open(desc *contract.Description, in event.Integration, secrets event.Secrets) *Form {
+// Open starts to read an integration's settings and secrets. It ignores the retired settings.
+func Open(desc *contract.Description, in event.Integration, secrets event.Secrets, retired ...string) *Form {
 	f := &Form{desc: desc, values: map[string]json.RawMessage{}, secrets: secrets, ReceivesOnly: contract.ReceivesOnly(&in)}
 	f.readObject(in.Settings)
+	for _, name := range retired {
+		delete(f.values, name)
+	}
 	f.rejectUnknown("settings.", maps.Keys(f.values), desc.Settings)
 	f.rejectUnknown("secrets.", maps.Keys(secrets), desc.Secrets)
 	return f

@@ -8,6 +8,8 @@ import (
 // Vendor is an adapter that consists of a description and a function that reads the described fields.
 type Vendor struct {
 	contract.Description
+	// Retired names the settings of earlier releases, which are accepted and have no effect.
+	Retired []string
 	// Read binds the vendor to an integration. Its result is discarded if the form has a problem.
 	Read func(f *Form, in *event.Integration) contract.Connection
 }
@@ -17,7 +19,7 @@ func (v *Vendor) Describe() contract.Description { return v.Description }
 
 // Connect implements contract.Adapter.
 func (v *Vendor) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := Open(&v.Description, in, secrets)
+	f := Open(&v.Description, in, secrets, v.Retired...)
 	return f.Done(v.Read(f, &in))
 }
 

@@ -44,6 +44,32 @@ func (m *model) command(replans bool, run func()) {
 		m.replan()
 	}
 	m.saved = nil
+	if m.w.ChannelUpdates().HasNews(m.now) {
+		m.snapshot() // the change is stored before it is passed on
+		m.updateChannels()
+	}
+}
+
+// updateChannels publishes the updates that are due. Only those that pass on a change are routed.
+func (m *model) updateChannels() {
+	for _, u := range m.w.ChannelUpdates().Due(m.now) {
+		ev := event.Event{Seq: uint64(len(m.events) + 1), Channel: u.Channel, Type: u.Type, Payload: u.Payload, Undated: u.Undated}
+		own := published{Event: ev}
+		if u.Cause.Seq != 0 {
+			own.Source, own.OccurredAt, own.AcceptedAt = "api", u.Cause.Time(), time.UnixMicro(u.Cause.Accepted)
+			own.Intent = &event.Intent{Cause: &event.Cause{}, Wedding: "7", Repeats: u.Repeats, Derived: u.Derived}
+			cause := m.events[u.Cause.Seq-1].statement
+			own.statement = &facts.Statement{IDs: []string{"7"}, Source: cause.Source, Author: cause.Author}
+			if at := slices.IndexFunc(m.suppliers, func(s *supplier) bool { return s.channel == u.Channel }); at >= 0 {
+				own.to, own.statement.ChannelOwner = m.suppliers[at], m.suppliers[at].owner
+			}
+			own.statement.Read(&own.Event, nil)
+			m.w.ChannelUpdates().AwaitRouting(u.Channel, ev.Seq)
+			m.log("    event %d passes on %s %s to %s", ev.Seq, u.Type, u.Payload, u.Channel)
+		}
+		m.events = append(m.events, own)
+		m.w.ChannelUpdates().Published(u, ev.Seq)
+	}
 }
 
 func (m *model) replan() {
@@ -60,15 +86,18 @@ func (m *model) wakeBy(at time.Time) {
 
 func (m *model) merge(statements ...*facts.Statement) {
 	m.w.Merge(m.now, statements...)
+	m.wakeBy(m.w.ChannelUpdates().NextAt())
 	m.wakeBy(m.w.Conflicts().Alert(m.now))
 }
 
 // wake takes the steps that are due, after the notices up to a number have been sent.
 func (m *model) wake(sent uint64) {
 	m.w.Queue().Sent(sent)
+	m.updateChannels()
 	again := m.w.BringUpToDate(m, m.now)
 	m.w.Due, m.saved = m.w.Reminder().Remind(m.w.Bind(m), m.reminders, m.now), nil
 	m.wakeBy(again)
+	m.wakeBy(m.w.ChannelUpdates().NextAt())
 	m.wakeBy(m.w.Conflicts().Alert(m.now))
 }
 

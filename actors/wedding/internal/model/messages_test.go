@@ -51,26 +51,39 @@ func (m *model) publishAs(source string, author facts.Owner, ev event.Event, to 
 
 type published struct {
 	event.Event
-	statement *facts.Statement
+	statement *facts.Statement // nil if it is only for subscribers
 	to        *supplier
 }
 
 // route applies the events that have not been routed yet.
 func (m *model) route() {
 	for ; m.routed < len(m.events); m.routed++ {
-		ev := &m.events[m.routed]
+		ev := m.events[m.routed]
+		if ev.statement == nil {
+			continue
+		}
 		var reached []*inbox
 		if ev.to != nil {
 			reached = slices.DeleteFunc(slices.Clone(ev.to.inboxes), func(in *inbox) bool { return !in.passes(ev.Type) })
 		}
 		m.command(len(reached) > 0, func() {
-			m.merge(ev.statement)
+			rules := m.w.ChannelUpdates()
+			mayRepeat := rules.MayRepeat(ev.statement)
+			if !ev.statement.PassedOn {
+				m.merge(ev.statement)
+			}
+			if rules.Routed(ev.statement) {
+				m.replan()
+			}
 			st := m.w.Interpret(ev.statement)
 			for _, in := range reached {
 				verdict := messaging.Verdict{Content: st.Content("7")}
-				if in.personal() {
-					verdict = m.w.Route(m, []tracking.Address{in.Address}, ev.to.owner, st, m.now)
-				} else {
+				switch to := []tracking.Address{in.Address}; {
+				case mayRepeat && rules.SkipRepeat(to, in.personal(), st, verdict.Content):
+					verdict.Skip = event.ReasonUnaffected
+				case in.personal():
+					verdict = m.w.Route(m, to, ev.to.owner, st, m.now)
+				default:
 					r := m.w.Track(in.Address, st)
 					r.Owner = ev.to.owner
 					r.Routed(verdict.Content)
@@ -155,6 +168,7 @@ func (m *model) visit(interrupted bool) {
 	if due := m.due(); due.IsZero() || due.After(m.now) {
 		return
 	}
+	defer m.route()
 	m.wake(0)
 	for round := 0; len(m.w.Notices) > 0; round++ {
 		if round > 10 {

@@ -184,7 +184,13 @@ func (m *model) patch(changes facts.Changes) {
 		}
 		m.now = m.now.Add(time.Microsecond)
 	}
-	if m.command(false, func() { m.merge(statements...) }); m.chance(30) { // the dispatcher is faster than the router
+	m.command(false, func() {
+		for _, s := range statements {
+			m.w.ChannelUpdates().AwaitRouting(s.Channel, s.Stamp.Seq)
+		}
+		m.merge(statements...)
+	})
+	if m.chance(30) { // the dispatcher is faster than the router
 		m.visit(false)
 	}
 	m.route()

@@ -52,7 +52,7 @@ func (b *Cluster) awaitSources(ctx context.Context, remedy string) error {
 	log := b.Logger.With().Str("remedy", remedy).Logger()
 	return logerr.Retry(ctx, log, "this node's replica is damaged, and it cannot copy the log yet", func() error {
 		err := b.checkSources(ctx, nc)
-		if errors.Is(err, damage.ErrDamaged) { // do not keep that node's disk busy
+		if errors.Is(err, logerr.ErrDamaged) { // do not keep that node's disk busy
 			backoff.Sleep(ctx, integrity.ReverifyAfter)
 		}
 		return err

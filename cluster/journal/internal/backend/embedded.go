@@ -152,7 +152,7 @@ func (b *embedded) verifyFiles(ctx context.Context, damaged damageHandler) error
 		return nil
 	}
 	if plan := b.Catalog.Marker.Salvage; plan != nil && !b.Salvaging {
-		return logerr.Store(b.Path, fmt.Errorf("%w, and its salvage has not finished: %s", damage.ErrDamaged, plan.Damage), integrity.RestoreOrSalvage)
+		return logerr.Store(b.Path, fmt.Errorf("%w, and its salvage has not finished: %s", logerr.ErrDamaged, plan.Damage), integrity.RestoreOrSalvage)
 	}
 	b.Step("the verification of the log's files")
 	found, err := b.Checker.FindDamage(ctx)
@@ -207,7 +207,7 @@ func (b *embedded) removeRevivedWeddings(ctx context.Context) error {
 
 // damageFirst returns the error that best explains a failed copy.
 func damageFirst(read, verified error) error {
-	if read == nil || errors.Is(verified, damage.ErrDamaged) {
+	if read == nil || errors.Is(verified, logerr.ErrDamaged) {
 		return verified
 	}
 	return read

@@ -49,3 +49,17 @@ func FuzzMerge(f *testing.F) {
 		}
 	})
 }
+
+// A block that only begins like a compressed one keeps its checksum, so that the damage is found.
+func FuzzDecompress(f *testing.F) {
+	f.Add([]byte{})
+	f.Add([]byte("\x05no S2 stream, and a checksum"))
+	f.Add([]byte("\x00checksum"))
+	f.Fuzz(func(t *testing.T, rest []byte) {
+		block := slices.Concat([]byte(compressedPrefix), rest)
+		checksum := block[max(0, len(block)-ChecksumBytes):]
+		if got := Decompress(block); !slices.Equal(got[max(0, len(got)-len(checksum)):], checksum) {
+			t.Errorf("%q became %q", block, got)
+		}
+	})
+}

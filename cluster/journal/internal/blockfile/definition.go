@@ -7,17 +7,18 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-
-	"github.com/nats-io/nats-server/v2/server"
 )
 
-// DefinitionSum is the file in a stream's directory that has the checksum of the stream's definition.
-const DefinitionSum = server.JetStreamMetaFileSum
+// Files in the directory of a stream or a Raft group.
+const (
+	Definition    = "meta.inf"
+	DefinitionSum = "meta.sum" // the checksum of a stream's Definition
+)
 
 // MissingSum returns the contents that DefinitionSum should have in a stream's directory. It returns nil if the file has
 // them already, or if there is no complete definition.
 func MissingSum(dir string) []byte {
-	definition, err := os.ReadFile(filepath.Join(dir, server.JetStreamMetaFile)) // #nosec G304 -- in the log's own directory
+	definition, err := os.ReadFile(filepath.Join(dir, Definition)) // #nosec G304 -- in the log's own directory
 	if err != nil || !json.Valid(definition) {
 		return nil
 	}

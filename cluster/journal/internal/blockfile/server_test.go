@@ -33,6 +33,7 @@ var reviewed = []struct{ file, name, hash, reliedOn string }{
 	{"filestore.go", "fileStore.recoverFullState", "e76f04b3ad25595d", "damage: a further block makes the server rebuild its index"},
 	{"filestore.go", "fileStore.recoverPartialPurge", "f40eb7fc1588fc49", "damage: which blocks the server discards when it starts"},
 	{"filestore.go", "fileStore.writeStreamMeta", "df0651518c63ac99", "blockfile: the checksum of a definition; damage: either is replaced by a rename"},
+	{"filestore.go", "CompressionInfo.UnmarshalMetadata", "c9d7cfd5a04395a7", "blockfile: the header of a compressed block"},
 	{"raft.go", "raft.encodeSnapshot", "f10ef9099d167972", "blockfile: the layout of a snapshot"},
 }
 

@@ -9,14 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/nats-io/nats-server/v2/server"
 )
 
 // Paths in the server's store directory.
 const (
-	StreamsDir = server.JetStreamStoreDir + "/" + server.DEFAULT_GLOBAL_ACCOUNT + "/streams"
-	GroupsDir  = server.JetStreamStoreDir + "/" + server.DEFAULT_SYSTEM_ACCOUNT + "/_js_"
+	StreamsDir = "jetstream/$G/streams"
+	GroupsDir  = "jetstream/$SYS/_js_"
 	// Snapshots matches the Raft snapshots of streams in GroupsDir. Each path begins with the name of the group.
 	Snapshots = streamGroup + "*/" + GroupSnapshots
 	// GroupSnapshots matches the snapshots in the directory of a Raft group.
@@ -25,22 +23,18 @@ const (
 	streamGroup = "S-" // begins the name of a stream's Raft group
 )
 
-// SnapshotSeq returns the last sequence of a stream's snapshot. See encodeSnapshot in raft.go of nats-server.
-func SnapshotSeq(data []byte) (uint64, error) {
+// SnapshotState returns the encoded state in a stream's snapshot. See encodeSnapshot in raft.go of nats-server.
+func SnapshotState(data []byte) ([]byte, error) {
 	const header = 8 + 8 + 4 // the term, the index and the length of the peer list
 	if len(data) < header+ChecksumBytes {
-		return 0, errShortSnapshot
+		return nil, errShortSnapshot
 	}
 	peers := uint64(binary.LittleEndian.Uint32(data[header-4:]))
 	body := data[header : len(data)-ChecksumBytes]
 	if peers > uint64(len(body)) {
-		return 0, errShortSnapshot
+		return nil, errShortSnapshot
 	}
-	state, err := server.DecodeStreamState(body[peers:])
-	if err != nil {
-		return 0, err
-	}
-	return state.LastSeq, nil
+	return body[peers:], nil
 }
 
 var errShortSnapshot = errors.New("the snapshot is incomplete")
@@ -54,7 +48,7 @@ func SnapshotIntact(group string, data []byte) bool {
 // StreamOfGroup returns the name of the stream that the Raft group in a directory replicates, or "" if it knows of none.
 func StreamOfGroup(dir string) string {
 	var meta struct{ Metadata struct{ Stream string } }
-	data, err := os.ReadFile(filepath.Join(dir, server.JetStreamMetaFile)) // #nosec G304 -- in the log's own directory
+	data, err := os.ReadFile(filepath.Join(dir, Definition)) // #nosec G304 -- in the log's own directory
 	if err != nil || !strings.HasPrefix(filepath.Base(dir), streamGroup) || json.Unmarshal(data, &meta) != nil {
 		return ""
 	}

@@ -3,12 +3,13 @@ package blockfile
 import (
 	"bytes"
 	"encoding/binary"
+	"io"
 	"iter"
 	"maps"
 	"slices"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
+	"github.com/klauspost/compress/s2"
 )
 
 // sectorBytes is the smallest unit that a disk writes.
@@ -120,11 +121,18 @@ func (k Key) Merge(versions ...[]byte) (merged []byte) {
 // Decompress returns the records of a compressed block, and any other data as it is. The journal never turns compression
 // on, but a backup from an external server can.
 func Decompress(data []byte) []byte {
-	var info server.CompressionInfo
-	if n, err := info.UnmarshalMetadata(data); err == nil && n > 0 {
-		if records, err := info.Algorithm.Decompress(data[n:]); err == nil {
-			return records
-		}
+	rest, ok := bytes.CutPrefix(data, []byte(compressedPrefix))
+	_, sizeBytes := binary.Uvarint(rest)
+	end := len(rest) - ChecksumBytes // the last record's checksum is not compressed
+	if !ok || sizeBytes <= 0 || end < sizeBytes {
+		return data
 	}
-	return data
+	records, err := io.ReadAll(s2.NewReader(bytes.NewReader(rest[sizeBytes:end])))
+	if err != nil {
+		return data
+	}
+	return append(records, rest[end:]...)
 }
+
+// compressedPrefix begins a block that is compressed with S2. The original size follows.
+const compressedPrefix = "cmp\x01"

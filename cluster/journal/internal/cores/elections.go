@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 )
 
 // NATS starts an election 4 to 9 s after the leader's last message. A core node starts it as soon as a majority has no
@@ -26,15 +27,6 @@ const (
 
 // statesSubject, followed by a peer ID, is the subject on which that core node reports its states as JSON.
 const statesSubject = "cores.standings."
-
-// A core node announces changes to its own clients on these subjects. The message is the node's name.
-const (
-	// RoutesSubject means that it has lost or gained a route. Earlier reads of a replica may get no response.
-	RoutesSubject = "cores.routes"
-	// LeadersSubject means that it reaches other leaders than before, or has reconnected to them. Earlier consumers may
-	// get no more messages.
-	LeadersSubject = "cores.leaders"
-)
 
 // elections starts the elections that this node should win. One goroutine uses it.
 type elections struct {
@@ -108,9 +100,9 @@ func (e *elections) announce(rerouted bool) {
 	switch {
 	case e.moved && (rerouted || len(e.vacancies) == 0):
 		e.moved = false
-		publish(LeadersSubject)
+		publish(nodehealth.LeadersSubject)
 	case rerouted:
-		publish(RoutesSubject)
+		publish(nodehealth.RoutesSubject)
 	}
 }
 

@@ -1,7 +1,6 @@
 package damage
 
 import (
-	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -9,9 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 )
-
-// ErrDamaged is exported by package journal.
-var ErrDamaged = errors.New("the log is damaged")
 
 // Finding is one damaged file.
 type Finding struct {

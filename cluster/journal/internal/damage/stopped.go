@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 )
 
 const (
@@ -112,7 +113,7 @@ func verifySnapshots(root string) (synced map[string]uint64, found []Finding, _ 
 			}
 			if !blockfile.SnapshotIntact(filepath.Base(group), r.data) {
 				found = append(found, Finding{File: file, Problem: "has the wrong checksum"})
-			} else if seq, err := blockfile.SnapshotSeq(r.data); err == nil {
+			} else if seq, err := natsserver.SnapshotSeq(r.data); err == nil {
 				last = max(last, seq)
 			}
 		}

@@ -75,6 +75,18 @@ func (d *Disk) Check(p Purpose) error {
 	return nil
 }
 
+// CheckSpare fails with ErrFull unless twice the reserve would remain free after writing size bytes. Another log on the same disk
+// can then go on accepting events.
+func (d *Disk) CheckSpare(size int64) error {
+	if d == nil {
+		return nil
+	}
+	if free, needed := d.Available(), size+2*d.Reserve; free < needed {
+		return fmt.Errorf("%w: the disk of %s has %d MiB free, but %d MiB are needed", stream.ErrFull, d.path, free/mib, needed/mib)
+	}
+	return nil
+}
+
 // Available returns the free bytes. The value may be up to diskCacheTTL old.
 func (d *Disk) Available() int64 {
 	now, next := time.Now().UnixNano(), d.next.Load()

@@ -32,13 +32,45 @@ func Next(subject string, seq uint64) string {
 	return At(seq) + `,"next_by_subj":` + strconv.Quote(subject)
 }
 
-// Last is the query for a subject's newest message.
+// Last is the query for a subject's newest message. For the subject ">", the server reads the stream's last sequence
+// without searching, so it finds nothing if that message was deleted (LoadLastMsg in nats-server 2.15).
 func Last(subject string) string { return `"last_by_subj":` + strconv.Quote(subject) }
 
 // Newest returns the sequence of the newest message that matches subject, or 0 if there is none.
 func (c *Client) Newest(ctx context.Context, name, subject string) (uint64, error) {
 	m, err := c.Find(ctx, name, Last(subject))
-	return m.Seq, err
+	if err != nil || m.Seq > 0 || subject != ">" {
+		return m.Seq, err
+	}
+	// See Last. Together these two match every subject too, and the server does search for them.
+	long, err := c.Newest(ctx, name, "*.>")
+	if err != nil {
+		return 0, err
+	}
+	short, err := c.Newest(ctx, name, "*")
+	return max(long, short), err
+}
+
+// LastSequence returns the sequence of a stream's latest write, even if that message was deleted. It is 0 only if the
+// stream was never written to. Unlike Bounds, it accepts only the leader's response.
+func (c *Client) LastSequence(ctx context.Context, name string) (uint64, error) {
+	if m, err := c.Find(ctx, name, Last(">")); err != nil || m.Seq > 0 {
+		return m.Seq, err
+	}
+	var info jetstream.StreamInfo
+	err := c.Retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		check := c.freshness.Begin(name, c.Resumes.Load())
+		answer, err := c.AskLeader(ctx, "INFO."+name, "")
+		if err != nil {
+			return err
+		}
+		info = jetstream.StreamInfo{}
+		if err := DecodeResponse(answer, &info); err != nil {
+			return err
+		}
+		return check(&info)
+	})
+	return info.State.LastSeq, err
 }
 
 // Find is like GetFromLeader, but returns the zero Message and no error if there is none.

@@ -26,7 +26,8 @@ const (
 const ReaderQueue = scanMessages + 64
 
 // Scan calls fn for up to limit messages of a subject with a sequence above after, in ascending order. Up to
-// that limit, it includes every message that was stored before the call.
+// that limit, it includes every message that was stored before the call. It may also include messages that were just
+// deleted or replaced, and those count toward the limit.
 func (c *Client) Scan(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) error {
 	if !c.Replicated() {
 		_, _, err := c.ScanReplica(ctx, name, subject, after, limit, fn)
@@ -185,25 +186,4 @@ func (c *Client) pageOnce(ctx context.Context, name, subject string, after uint6
 		return 0, last, errors.Join(stream.ErrUnavailable, ctx.Err())
 	}
 	return n, last, nil
-}
-
-// Since returns the sequence of a subject's first message at or after a time, or 0 if there is none.
-func (c *Client) Since(ctx context.Context, name, subject string, at time.Time) (first uint64, err error) {
-	err = c.Retrier.Read(ctx, Timeout, func(ctx context.Context) error {
-		found, err := jetstreamext.GetBatch(ctx, c.Reader, name, 1, jetstreamext.GetBatchStartTime(at), jetstreamext.GetBatchSubject(subject))
-		if err != nil {
-			return err
-		}
-		for m, err := range found {
-			if err != nil {
-				return err
-			}
-			first = m.Sequence
-		}
-		return nil
-	})
-	if errors.Is(err, jetstreamext.ErrNoMessages) {
-		return 0, nil
-	}
-	return first, err
 }

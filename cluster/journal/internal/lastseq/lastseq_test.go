@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 )
 
 const (
@@ -181,7 +182,7 @@ func FuzzFiles(f *testing.F) {
 	f.Add(make([]byte, 64))
 	f.Add(snapshotAt(3))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		_, _ = blockfile.SnapshotSeq(data)
+		_, _ = natsserver.SnapshotSeq(data)
 		if c := key.Scan(append(bytes.Clone(valid), data...)); c.Removed < 5 {
 			t.Errorf("the scan lost the first record: %+v", c)
 		}

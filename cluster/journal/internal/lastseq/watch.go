@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 )
 
 // pollEvery is how often Watch looks for new snapshots. A replica cannot be repaired if it takes a snapshot, deletes
@@ -86,7 +87,7 @@ func (w *watcher) confirm(r *replica, s server.StreamDetail, snapshot string) er
 	if err != nil {
 		return err
 	}
-	seq, err := blockfile.SnapshotSeq(data)
+	seq, err := natsserver.SnapshotSeq(data)
 	if err != nil || s.State.LastSeq < seq {
 		return err
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/backoff"
-	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/nodehealth"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -30,7 +30,7 @@ func (c *Conns) followLeaders() error {
 	if err != nil || c.Plan.Mode != layout.Cluster {
 		return err
 	}
-	return errors.Join(c.followServer(cores.RoutesSubject, c.Retrier.RepeatReads), c.followServer(cores.LeadersSubject, c.rerouted))
+	return errors.Join(c.followServer(nodehealth.RoutesSubject, c.Retrier.RepeatReads), c.followServer(nodehealth.LeadersSubject, c.rerouted))
 }
 
 // followServer calls changed for each announcement of a core node to which this node is connected.

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/connfilter"
 )
 
 // Network describes how a core node's server connects to the others. See journal.Cluster for the fields.
@@ -30,7 +32,7 @@ func SplitAddr(addr string) (host string, port int, err error) {
 }
 
 // Apply adds the cluster settings to a server's options.
-func (c Network) Apply(opts *server.Options, auth *Authenticator, filter *ConnFilter) error {
+func (c Network) Apply(opts *server.Options, auth *Authenticator, filter *connfilter.Filter) error {
 	var err error
 	opts.DontListen = false
 	if opts.Host, opts.Port, err = SplitAddr(c.Clients); err != nil {
@@ -54,8 +56,8 @@ func (c Network) Apply(opts *server.Options, auth *Authenticator, filter *ConnFi
 	opts.SyncAlways, opts.SyncInterval = true, 0
 	opts.CustomClientAuthentication = auth
 	if c.TLS != nil {
-		opts.TLSConfig, opts.TLSTimeout, opts.TLSVerify = filter.guard(c.TLS, false), tlsTimeout.Seconds(), true
-		opts.Cluster.TLSConfig, opts.Cluster.TLSTimeout = filter.guard(staggerRoutes(c.TLS, opts.ServerName), true), tlsTimeout.Seconds()
+		opts.TLSConfig, opts.TLSTimeout, opts.TLSVerify = filter.Guard(c.TLS, false), tlsTimeout.Seconds(), true
+		opts.Cluster.TLSConfig, opts.Cluster.TLSTimeout = filter.Guard(staggerRoutes(c.TLS, opts.ServerName), true), tlsTimeout.Seconds()
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/connfilter"
 )
 
 var _ server.Logger = (*Log)(nil)
@@ -90,10 +92,10 @@ func (l *Log) Errorf(format string, v ...any) {
 	l.Logger.Error().Msg(text)
 }
 
-// isRefusal reports whether a message is about a handshake that a ConnFilter has refused, which recurs every second. A node that
+// isRefusal reports whether a message is about a handshake that a connfilter.Filter has refused, which recurs every second. A node that
 // refuses a route for another reason logs that reason itself.
 func isRefusal(text string) bool {
-	return strings.Contains(text, errSteppedAside.Error()) || strings.Contains(text, "route handshake error: remote error: tls: bad certificate")
+	return strings.Contains(text, connfilter.ErrSteppedAside.Error()) || strings.Contains(text, "route handshake error: remote error: tls: bad certificate")
 }
 
 // Fatalf records the error. The server then shuts down, but the process keeps running.

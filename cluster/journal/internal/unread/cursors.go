@@ -72,7 +72,7 @@ func (cs *Cursors) CaughtUp(ctx context.Context) error {
 	ends := map[string]uint64{}
 	for _, c := range cs.all() {
 		if _, known := ends[c.stream]; !known {
-			last, err := cs.Jet.Newest(ctx, c.stream, ">")
+			last, err := cs.Jet.LastSequence(ctx, c.stream)
 			if err != nil {
 				return cs.Jet.Fail("finding the end of "+c.stream, err)
 			}

@@ -8,12 +8,12 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // errUnreadable means that the log has a message that it cannot return.
-var errUnreadable = fmt.Errorf("%w: the wedding is stored but cannot be read, because %w", stream.ErrUnavailable, damage.ErrDamaged)
+var errUnreadable = fmt.Errorf("%w: the wedding is stored but cannot be read, because %w", stream.ErrUnavailable, logerr.ErrDamaged)
 
 // read returns the current message with a subject. JetStream reports a damaged message as not found, but still counts
 // it, so read fails with ErrNotFound only if the count agrees.

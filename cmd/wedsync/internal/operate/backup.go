@@ -29,11 +29,12 @@ import (
 
 // LogCmd is "wedsync log".
 type LogCmd struct {
-	Status  logStatusCmd  `cmd:"" help:"Show how long the log keeps events, and how full it is."`
-	Backup  logBackupCmd  `cmd:"" help:"Back up the log to a folder."`
-	Restore logRestoreCmd `cmd:"" help:"Restore the log from a backup."`
-	Salvage logSalvageCmd `cmd:"" help:"Continue with the readable data in the damaged log of a single node."`
-	Serve   logServeCmd   `cmd:"" help:"Run only the log of a stopped cluster, for an offline backup."`
+	Status   logStatusCmd   `cmd:"" help:"Show how long the log keeps events, and how full it is."`
+	Backup   logBackupCmd   `cmd:"" help:"Back up the log to a folder."`
+	Rehearse logRehearseCmd `cmd:"" help:"Check that a backup can be restored, without changing anything."`
+	Restore  logRestoreCmd  `cmd:"" help:"Restore the log from a backup."`
+	Salvage  logSalvageCmd  `cmd:"" help:"Continue with the readable data in the damaged log of a single node."`
+	Serve    logServeCmd    `cmd:"" help:"Run only the log of a stopped cluster, for an offline backup."`
 }
 
 type logBackupCmd struct {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 )
 
@@ -34,7 +34,7 @@ func (IncidentsCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) er
 		p.Say("No active incidents.")
 	}
 	for _, i := range found {
-		p.Say("%s [%s]", cli.Plain(i.Text), cmp.Or(i.Severity, analytics.SeverityPage))
+		p.Say("%s [%s]", cli.Plain(i.Text), cmp.Or(i.Severity, model.SeverityPage))
 	}
 	return nil
 }

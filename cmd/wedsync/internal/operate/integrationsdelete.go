@@ -19,7 +19,8 @@ type integrationsDeleteCmd struct {
 }
 
 func (integrationsDeleteCmd) Help() string {
-	return `Pending deliveries are skipped, and cannot be replayed. If there are any, the command lists the oldest and asks first.`
+	return `Pending deliveries are skipped, and cannot be replayed. If there are any, the command lists the oldest and asks first.
+A scheduled delivery stays listed until it is due, and is skipped then.`
 }
 
 func (c integrationsDeleteCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer) error {

@@ -2,6 +2,7 @@ package operate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -9,7 +10,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/journal/backup"
 	"github.com/wedsync/wedsync/cluster/journal/layout"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
@@ -27,6 +27,7 @@ func (logRestoreCmd) Help() string {
 	return `Restores the log into a data folder that has no log yet. First copy the old node's key files (api.key, ws.key,
 master.key) into that folder. The command reads the same flags, file and environment as "wedsync serve", which
 you start afterward. It verifies the backup before it writes anything, and never overwrites an existing log.
+It warns if the master key does not decrypt the secrets.
 If root runs it, the log and the key files are given to the owner of the data folder.
 
 For a cluster, run this command in place of one core node. Start the other core nodes with "wedsync serve
@@ -45,24 +46,46 @@ Example:
 }
 
 func (c logRestoreCmd) Run(ctx context.Context, cfg node.Config, p cli.Printer, w cli.World) error {
+	source, err := openBackup(c.From, p, w)
+	if err != nil {
+		return err
+	}
 	var r restoreResult
-	err := dataFolder(cfg.Data).Write(func() (err error) {
-		r.Manifest, err = node.Restore(ctx, cfg, c.From, journal.Restore{
-			Open:      func(file string) (io.ReadCloser, error) { return os.Open(filepath.Join(c.From, file)) }, // #nosec G304 -- the operator chooses the folder
-			UsedSince: c.UsedSince, NothingMissing: c.NothingMissing, Missing: func(gap layout.Gap) { r.Missing = &gap },
-			Told: progress(w.Stderr, p.JSON, "restored"),
-		})
+	source.UsedSince, source.NothingMissing = c.UsedSince, c.NothingMissing
+	source.Missing = func(gap layout.Gap) { r.Missing = &gap }
+	err = dataFolder(cfg.Data).Write(func() (err error) {
+		r.Restored, err = node.Restore(ctx, cfg, c.From, source)
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.From, err)
+		return restoreError(ctx, c.From, err)
 	}
+	w.Warn(r.Warnings...)
 	return p.Result(r, "%s", c.describe(&r))
+}
+
+// openBackup returns the backup in a folder as the source of a restore.
+func openBackup(folder string, p cli.Printer, w cli.World) (journal.Restore, error) {
+	if _, err := os.ReadDir(folder); err != nil {
+		return journal.Restore{}, fmt.Errorf(`--from: %w; name a folder that "wedsync log backup" has written, and that this user can read`, err)
+	}
+	open := func(file string) (io.ReadCloser, error) {
+		return os.Open(filepath.Join(folder, file)) // #nosec G304 -- the operator chooses the folder
+	}
+	return journal.Restore{Open: open, Told: progress(w.Stderr, p.JSON, "restored")}, nil
+}
+
+// restoreError explains why the backup in a folder was not restored.
+func restoreError(ctx context.Context, folder string, err error) error {
+	if ctx.Err() != nil {
+		return errors.New("interrupted; run the command again")
+	}
+	return fmt.Errorf("%s: %w", folder, err)
 }
 
 // restoreResult is the output of "log restore".
 type restoreResult struct {
-	backup.Manifest
+	node.Restored
 	Missing *layout.Gap `json:"missing,omitempty"`
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/cluster/backoff"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
@@ -76,7 +76,7 @@ func (c SLOCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error 
 		Supplier: c.Supplier, Owner: c.Owner, Publisher: c.Publisher,
 	}
 	for {
-		report, text, err := cli.Decode[analytics.SLOReport](node.Response(node.Raw.SLO(ctx, params)))
+		report, text, err := cli.Decode[model.SLOReport](node.Response(node.Raw.SLO(ctx, params)))
 		if ctx.Err() != nil && c.Watch > 0 {
 			return nil
 		}
@@ -98,14 +98,14 @@ func (c SLOCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error 
 }
 
 // sayReport prints a report as text.
-func (c SLOCmd) sayReport(p cli.Printer, report *analytics.SLOReport) error {
+func (c SLOCmd) sayReport(p cli.Printer, report *model.SLOReport) error {
 	timestamp := cli.Timestamp
 	if zone := fact.Location(report.TimeZone); zone != nil {
 		timestamp = func(t time.Time) string { return t.In(zone).Format(time.RFC3339) }
 	}
 	p.Say("%s to %s (objectives: %g %% delivered, %g %% within %s)", timestamp(report.Since), timestamp(report.Now),
-		100*analytics.SuccessObjective, 100*analytics.LatencyObjective, analytics.LatencyLimit)
-	if report.Source == analytics.Live {
+		100*model.SuccessObjective, 100*model.LatencyObjective, model.LatencyLimit)
+	if report.Source == model.Live {
 		p.Say("LIVE ONLY: at most the last hour, from the nodes' memory, because %s. Older data and the causes of failures are not available.", report.Why)
 		if len(report.Silent) > 0 {
 			p.Say("Not included, because they did not respond: %s.", strings.Join(report.Silent, ", "))
@@ -117,7 +117,7 @@ func (c SLOCmd) sayReport(p cli.Printer, report *analytics.SLOReport) error {
 	if !report.PreviousSince.IsZero() {
 		p.Say("previous period: %s to %s", timestamp(report.PreviousSince), timestamp(report.Since))
 	}
-	counted := slices.ContainsFunc(report.Rows, func(r analytics.SLORow) bool { return r.Of(analytics.ForLatency) > 0 })
+	counted := slices.ContainsFunc(report.Rows, func(r model.SLORow) bool { return r.Of(model.ForLatency) > 0 })
 	if !counted && report.Others == 0 && !report.IncompleteBefore.After(report.Since) {
 		p.Say("This period has no deliveries that count toward the objectives.")
 		if c.Supplier != "" {
@@ -142,11 +142,11 @@ func (c SLOCmd) sayReport(p cli.Printer, report *analytics.SLOReport) error {
 }
 
 // sloTable returns a line for each group, followed by its previous period and, in the overall report, its windows.
-func sloTable(report *analytics.SLOReport) (head []string, rows [][]string) {
-	named := slices.ContainsFunc(report.Rows, func(r analytics.SLORow) bool { return r.Name != "" && r.Name != r.Key })
-	add := func(key, name, period string, s *analytics.Standing) {
+func sloTable(report *model.SLOReport) (head []string, rows [][]string) {
+	named := slices.ContainsFunc(report.Rows, func(r model.SLORow) bool { return r.Name != "" && r.Name != r.Key })
+	add := func(key, name, period string, s *model.Standing) {
 		row := slices.Concat([]string{key, period, cli.Count(s.Total), cli.Count(s.Dead), cli.Count(s.Waiting), cli.Count(s.Excluded)},
-			indicatorCells(s.Success, s.Of(analytics.ForSuccess)), indicatorCells(s.Latency, s.Of(analytics.ForLatency)))
+			indicatorCells(s.Success, s.Of(model.ForSuccess)), indicatorCells(s.Latency, s.Of(model.ForLatency)))
 		if named {
 			row = append(row, name)
 		}
@@ -157,7 +157,7 @@ func sloTable(report *analytics.SLOReport) (head []string, rows [][]string) {
 		if r.Previous != nil {
 			add("", "", "previous", r.Previous)
 		}
-		if report.By == analytics.ByOverall {
+		if report.By == model.ByOverall {
 			for _, w := range r.Windows {
 				add("", "", window(w.Window), &w.Standing)
 			}
@@ -167,7 +167,7 @@ func sloTable(report *analytics.SLOReport) (head []string, rows [][]string) {
 	if named {
 		head = append(head, "name")
 	}
-	if report.By != analytics.ByOverall && report.PreviousSince.IsZero() { // the window column would be empty
+	if report.By != model.ByOverall && report.PreviousSince.IsZero() { // the window column would be empty
 		head = slices.Delete(head, 1, 2)
 		for i := range rows {
 			rows[i] = slices.Delete(rows[i], 1, 2)
@@ -177,7 +177,7 @@ func sloTable(report *analytics.SLOReport) (head []string, rows [][]string) {
 }
 
 // indicatorCells returns the rate, verdict and budget of an objective. They are empty if it applies to no deliveries.
-func indicatorCells(s analytics.SLI, deliveries uint64) []string {
+func indicatorCells(s model.SLI, deliveries uint64) []string {
 	if deliveries == 0 {
 		return []string{"", "", ""}
 	}
@@ -185,7 +185,7 @@ func indicatorCells(s analytics.SLI, deliveries uint64) []string {
 }
 
 // sayBurns prints the error budgets that are burning.
-func sayBurns(p cli.Printer, report *analytics.SLOReport) {
+func sayBurns(p cli.Printer, report *model.SLOReport) {
 	for _, r := range report.Rows {
 		for _, b := range r.Burn {
 			if b.Burning {
@@ -197,7 +197,7 @@ func sayBurns(p cli.Printer, report *analytics.SLOReport) {
 }
 
 // sayBurnt prints the groups with the most failures.
-func sayBurnt(p cli.Printer, what string, all []analytics.BurntBy) {
+func sayBurnt(p cli.Printer, what string, all []model.BurntBy) {
 	const few = 5
 	named := make([]string, 0, few)
 	for _, b := range all[:min(len(all), few)] {
@@ -209,13 +209,13 @@ func sayBurnt(p cli.Printer, what string, all []analytics.BurntBy) {
 }
 
 // sayUnsent prints the weddings with news that could not be sent. Only the report by wedding lists more than a few.
-func sayUnsent(p cli.Printer, report *analytics.SLOReport) {
+func sayUnsent(p cli.Printer, report *model.SLOReport) {
 	const few = 5
 	shown := report.Unsent
 	if len(shown) == 0 {
 		return
 	}
-	if report.By != analytics.ByWedding {
+	if report.By != model.ByWedding {
 		shown = shown[:min(len(shown), few)]
 	}
 	p.Say("NOT SENT, and not counted in the objectives:")
@@ -237,8 +237,8 @@ func withName(id, name string) string {
 
 // keyOf returns the label of a row. The key is empty for the overall row, and for deliveries without a value,
 // such as those with no wedding.
-func keyOf(by analytics.Dimension, key string) string {
-	if by == analytics.ByOverall {
+func keyOf(by model.Dimension, key string) string {
+	if by == model.ByOverall {
 		return "all"
 	}
 	return cmp.Or(key, "none")

@@ -3,6 +3,7 @@ package nodetest_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,6 +11,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
@@ -43,7 +45,7 @@ func TestPhotographerIsTold(t *testing.T) {
 	}
 	_, err = n.Ingest.Publish(t.Context(), ingest.Draft{
 		Channel: "supplier:dashboard:42", Type: "timeline.updated", Source: "api",
-		Payload: []byte(`{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}`),
+		Payload: fmt.Appendf(nil, `{"coupleId":"c1","ceremonyTime":"%d-06-12T16:00:00+02:00"}`, time.Now().Year()+1),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -7,36 +7,36 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
 
 // inTime returns the latency limit as text.
-func inTime() string { return strconv.Itoa(int(analytics.LatencyLimit/time.Second)) + " s" }
+func inTime() string { return strconv.Itoa(int(model.LatencyLimit/time.Second)) + " s" }
 
 // objectiveName returns an objective's label.
-func objectiveName(o analytics.Objective) string {
-	if o == analytics.ForSuccess {
+func objectiveName(o model.Objective) string {
+	if o == model.ForSuccess {
 		return "Delivered"
 	}
 	return "Within " + inTime()
 }
 
 // dimensionName returns a dimension's label.
-func dimensionName(d analytics.Dimension) string {
-	if d == analytics.ByEventType {
+func dimensionName(d model.Dimension) string {
+	if d == model.ByEventType {
 		return "Event type"
 	}
 	return site.Sentence(string(d))
 }
 
 // byReason is an extra dimension, used only for the lists of failure causes.
-const byReason analytics.Dimension = "reason"
+const byReason model.Dimension = "reason"
 
 // keyName returns the display name of a group.
-func (o *objectives) keyName(by analytics.Dimension, key string) string {
+func (o *objectives) keyName(by model.Dimension, key string) string {
 	switch {
-	case by == analytics.ByOverall:
+	case by == model.ByOverall:
 		return site.JoinWords(" for ", "All deliveries", o.supplier)
 	case key == "":
 		return "(none)"
@@ -44,13 +44,13 @@ func (o *objectives) keyName(by analytics.Dimension, key string) string {
 		return "(erased)"
 	case by == byReason:
 		return site.ReasonText(key)
-	case by == analytics.ByVendor:
+	case by == model.ByVendor:
 		return site.VendorName(key)
-	case by == analytics.ByIntegration:
+	case by == model.ByIntegration:
 		return site.NameOrID(o.titles, key)
-	case by == analytics.ByAgency, by == analytics.ByOwner, by == analytics.ByPublisher:
+	case by == model.ByAgency, by == model.ByOwner, by == model.ByPublisher:
 		return cmp.Or(o.names[key], key)
-	case by == analytics.ByWedding:
+	case by == model.ByWedding:
 		return o.couple(key, "").Name
 	}
 	return key
@@ -79,7 +79,7 @@ func (o *objectives) met() string {
 	}
 	s, of := o.judged(o.row), " of deliveries in "+o.judgedName()+" arrived"
 	switch {
-	case s.Of(analytics.ForLatency) == 0:
+	case s.Of(model.ForLatency) == 0:
 		return "no deliveries in " + o.judgedName() + "."
 	case !s.Success.Met && !s.Latency.Met:
 		return "too many failed or late deliveries: " + site.Percent(s.Success.Rate) + of + ", " + site.Percent(s.Latency.Rate) + " within " + inTime() + "."
@@ -95,14 +95,14 @@ func (o *objectives) met() string {
 const budgetPeriod = 30 * 24 * time.Hour
 
 // burnMeans explains the burn rates of a long and a short window.
-func burnMeans(b analytics.Burn) string {
+func burnMeans(b model.Burn) string {
 	long, short := b.Long.Rate >= b.Threshold, b.Short.Rate >= b.Threshold
 	switch {
 	case b.Long.Total == 0:
 		return "No deliveries were due in this period."
 	case b.Burning:
 		lasts := "At this rate, a full 30-day budget lasts " + site.Hours(max(time.Duration(float64(budgetPeriod)/b.Long.Rate), time.Minute))
-		if b.Severity == analytics.SeverityPage {
+		if b.Severity == model.SeverityPage {
 			return lasts + ". Investigate now."
 		}
 		return lasts + ". Investigate during working hours."
@@ -119,9 +119,9 @@ func burnMeans(b analytics.Burn) string {
 }
 
 // burnState returns the state whose icon and color represent a burn rate.
-func burnState(b analytics.Burn) string {
+func burnState(b model.Burn) string {
 	switch {
-	case b.Burning && b.Severity == analytics.SeverityPage:
+	case b.Burning && b.Severity == model.SeverityPage:
 		return "open"
 	case b.Burning:
 		return "degraded"
@@ -132,7 +132,7 @@ func burnState(b analytics.Burn) string {
 }
 
 // burnWord returns the label of a burn rate's state.
-func burnWord(b analytics.Burn) string {
+func burnWord(b model.Burn) string {
 	return map[string]string{"open": "Burning", "degraded": "Burning slowly", "idle": "No deliveries", "healthy": "OK"}[burnState(b)]
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/export"
 	"github.com/wedsync/wedsync/edge/internal/lists"
@@ -162,10 +163,10 @@ func downloadObjectives(v *site.Visit, out *csvResponse) error {
 	if err != nil {
 		return err
 	}
-	if report.Source == analytics.Live {
+	if report.Source == model.Live {
 		return problem.New(problem.AnalyticsMissing, "the download needs ClickHouse, but %s", report.Why)
 	}
 	words := site.WordsOf(o.words)
-	report.Rows = slices.DeleteFunc(report.Rows, func(r analytics.SLORow) bool { return !site.HasAll(r.Key+" "+r.Name, words) })
+	report.Rows = slices.DeleteFunc(report.Rows, func(r model.SLORow) bool { return !site.HasAll(r.Key+" "+r.Name, words) })
 	return export.WriteSLO(v.Context(), out, &report)
 }

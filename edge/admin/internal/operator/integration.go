@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -173,7 +174,7 @@ func (x *integrationView) rulesIn(m *mappings.Mapping) string {
 
 // lastHour loads the last hour's statistics from the nodes' memory.
 func (x *integrationView) lastHour(v *site.Visit) error {
-	report, err := v.Reports.Live(v.Context(), reports.LiveInput{By: string(analytics.ByIntegration), Key: x.ID, Last: 60, Minutes: true})
+	report, err := v.Reports.Live(v.Context(), reports.LiveInput{By: string(model.ByIntegration), Key: x.ID, Last: 60, Minutes: true})
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -29,7 +30,7 @@ const (
 
 // objectives is the view model of the SLO page: a table of groups in one dimension, and the details of one group.
 type objectives struct {
-	by    analytics.Dimension
+	by    model.Dimension
 	key   string
 	span  time.Duration
 	words string // search text for group keys
@@ -42,11 +43,11 @@ type objectives struct {
 	compare      bool   // show the previous period
 	invalid      string // why the period or the filter was refused
 
-	report  analytics.SLOReport // its Rows are moved to rows
-	rows    []analytics.SLORow  // the groups shown, worst first
+	report  model.SLOReport // its Rows are moved to rows
+	rows    []model.SLORow  // the groups shown, worst first
 	found   int
-	missing int               // how many of the groups found miss an objective
-	row     *analytics.SLORow // the group shown in detail
+	missing int           // how many of the groups found miss an objective
+	row     *model.SLORow // the group shown in detail
 	charts  []objectiveChart
 	bad     []analytics.DeliveryRow // that group's latest failures
 	names   map[string]string       // the names of the groups, by key
@@ -59,7 +60,7 @@ type objectives struct {
 
 // objectiveChart is one objective's results over time.
 type objectiveChart struct {
-	objective analytics.Objective
+	objective model.Objective
 	chart     chart
 }
 
@@ -78,7 +79,7 @@ func (h *Handler) objectives(v *site.Visit) (site.Screen, error) {
 
 // newObjectives reads the dimension, period, filter and search from the URL. It returns the view even if the filter is invalid.
 func newObjectives(v *site.Visit) (o *objectives, err error) {
-	o = &objectives{by: analytics.Dimension(v.Query("by")), key: v.Query("key"), span: 30 * 24 * time.Hour, words: strings.TrimSpace(v.Query("q")), titles: v.RecordedTitles(), couple: v.Couple}
+	o = &objectives{by: model.Dimension(v.Query("by")), key: v.Query("key"), span: 30 * 24 * time.Hour, words: strings.TrimSpace(v.Query("q")), titles: v.RecordedTitles(), couple: v.Couple}
 	if !slices.Contains(o.dimensions(v), o.by) {
 		o.by, o.key = o.dimensions(v)[0], ""
 	}
@@ -98,7 +99,7 @@ func findObjectives(v *site.Visit) (*objectives, error) {
 		o.report, err = v.Reports.SLO(v.Context(), reports.SLOInput{SLOFilter: o.sought(), Limit: limit, Compare: o.compare})
 	}
 	switch p := problem.Of(err); {
-	case err == nil && o.report.Source == analytics.Live:
+	case err == nil && o.report.Source == model.Live:
 		o.wrong, o.report.Rows = o.report.Why, nil
 		err = o.findLive(v)
 		return o, err
@@ -128,30 +129,30 @@ func findObjectives(v *site.Visit) (*objectives, error) {
 }
 
 // shownDimensions returns the dimensions for which data is available.
-func (o *objectives) shownDimensions(v *site.Visit) []analytics.Dimension {
+func (o *objectives) shownDimensions(v *site.Visit) []model.Dimension {
 	if o.live == nil {
 		return o.dimensions(v)
 	}
 	if v.Caller().Limited() {
-		return []analytics.Dimension{analytics.ByIntegration}
+		return []model.Dimension{model.ByIntegration}
 	}
-	return []analytics.Dimension{analytics.ByOverall, analytics.ByVendor, analytics.ByIntegration}
+	return []model.Dimension{model.ByOverall, model.ByVendor, model.ByIntegration}
 }
 
 // dimensions returns the dimensions that the visitor may query.
-func (o *objectives) dimensions(v *site.Visit) []analytics.Dimension {
+func (o *objectives) dimensions(v *site.Visit) []model.Dimension {
 	if !v.Caller().Plans() {
-		return []analytics.Dimension{analytics.ByIntegration}
+		return []model.Dimension{model.ByIntegration}
 	}
-	return slices.DeleteFunc(analytics.Dimensions(), func(d analytics.Dimension) bool { return d == analytics.ByPublisher && !v.AllOwners() })
+	return slices.DeleteFunc(model.Dimensions(), func(d model.Dimension) bool { return d == model.ByPublisher && !v.AllOwners() })
 }
 
 // findLive loads the nodes' in-memory statistics, which have fewer dimensions than ClickHouse.
 func (o *objectives) findLive(v *site.Visit) error {
-	if o.by != analytics.ByIntegration && (o.by != analytics.ByVendor || v.Caller().Limited()) {
+	if o.by != model.ByIntegration && (o.by != model.ByVendor || v.Caller().Limited()) {
 		o.by, o.key = byReach(v), ""
 	}
-	live, err := v.Reports.Live(v.Context(), reports.LiveInput{By: string(o.by), Key: o.key, Last: 60, Minutes: o.key != "" || o.by == analytics.ByOverall})
+	live, err := v.Reports.Live(v.Context(), reports.LiveInput{By: string(o.by), Key: o.key, Last: 60, Minutes: o.key != "" || o.by == model.ByOverall})
 	if err != nil {
 		return err
 	}
@@ -161,9 +162,9 @@ func (o *objectives) findLive(v *site.Visit) error {
 		o.drawLive(&live.Rows[0])
 	}
 	words := site.WordsOf(o.words)
-	live.Rows = slices.DeleteFunc(live.Rows, func(r reports.LiveRow) bool { return r.Of(analytics.ForLatency) == 0 || !site.HasAll(r.Key, words) })
+	live.Rows = slices.DeleteFunc(live.Rows, func(r reports.LiveRow) bool { return r.Of(model.ForLatency) == 0 || !site.HasAll(r.Key, words) })
 	slices.SortStableFunc(live.Rows, func(a, b reports.LiveRow) int {
-		return analytics.CompareStandings(new(analytics.NewStanding(a.Tally)), new(analytics.NewStanding(b.Tally)))
+		return model.CompareStandings(new(model.NewStanding(a.Tally)), new(model.NewStanding(b.Tally)))
 	})
 	o.found = len(live.Rows)
 	live.Rows = slices.Clone(live.Rows[:min(len(live.Rows), rowsAtOnce)])
@@ -176,7 +177,7 @@ func (o *objectives) sort() {
 	o.names = map[string]string{}
 	for i := range o.report.Rows {
 		r := &o.report.Rows[i]
-		if r.Key == o.key && (o.key != "" || o.by == analytics.ByOverall) {
+		if r.Key == o.key && (o.key != "" || o.by == model.ByOverall) {
 			o.row = new(*r) // a copy, so that the view does not retain all rows
 		}
 		if r.Name != "" {
@@ -189,8 +190,8 @@ func (o *objectives) sort() {
 			}
 		}
 	}
-	slices.SortStableFunc(o.rows, func(a, b analytics.SLORow) int {
-		return analytics.CompareStandings(o.judged(&a), o.judged(&b))
+	slices.SortStableFunc(o.rows, func(a, b model.SLORow) int {
+		return model.CompareStandings(o.judged(&a), o.judged(&b))
 	})
 	o.found = len(o.rows) + int(o.report.Others)
 	o.rows = slices.Clone(o.rows[:min(len(o.rows), rowsAtOnce)])
@@ -198,15 +199,15 @@ func (o *objectives) sort() {
 }
 
 // unsent returns the weddings to list as not sent. Only the report by wedding lists more than a few.
-func (o *objectives) unsent() []analytics.UnsentWedding {
-	if o.by == analytics.ByWedding {
+func (o *objectives) unsent() []model.UnsentWedding {
+	if o.by == model.ByWedding {
 		return o.report.Unsent
 	}
 	return o.report.Unsent[:min(len(o.report.Unsent), failures)]
 }
 
 // burning returns how many of a group's burn rate alerts are active.
-func burning(r *analytics.SLORow) (n int) {
+func burning(r *model.SLORow) (n int) {
 	for _, b := range r.Burn {
 		if b.Burning {
 			n++
@@ -250,7 +251,7 @@ func (o *objectives) draw(series *analytics.SLOSeries) {
 
 func (o *objectives) drawLive(r *reports.LiveRow) {
 	o.charts = newCharts(o.span)
-	minute, current := o.live.Now.Truncate(time.Minute), analytics.Tally{Waiting: r.Waiting}
+	minute, current := o.live.Now.Truncate(time.Minute), model.Tally{Waiting: r.Waiting}
 	for _, m := range r.Minutes {
 		if m.At.Before(minute) {
 			o.add(m.At, m.Tally)
@@ -277,7 +278,7 @@ func (o *objectives) widen(step time.Duration, now time.Time) {
 }
 
 func newCharts(span time.Duration) []objectiveChart {
-	all := []objectiveChart{{objective: analytics.ForSuccess}, {objective: analytics.ForLatency}}
+	all := []objectiveChart{{objective: model.ForSuccess}, {objective: model.ForLatency}}
 	for i := range all {
 		all[i].chart = chart{Unit: "%", Span: int64(span / time.Second), Goal: 100 * all[i].objective.Goal(), Lines: []line{{Name: objectiveName(all[i].objective)}}}
 	}
@@ -285,12 +286,12 @@ func newCharts(span time.Duration) []objectiveChart {
 }
 
 // add appends a point to the chart of each objective that applies to the deliveries.
-func (o *objectives) add(at time.Time, t analytics.Tally) {
+func (o *objectives) add(at time.Time, t model.Tally) {
 	for i := range o.charts {
 		objective, c := o.charts[i].objective, &o.charts[i].chart
 		if t.Of(objective) > 0 {
 			c.Times = append(c.Times, at.Unix())
-			c.Lines[0].Values = append(c.Lines[0].Values, new(100*analytics.NewSLI(objective, t).Rate))
+			c.Lines[0].Values = append(c.Lines[0].Values, new(100*model.NewSLI(objective, t).Rate))
 		}
 	}
 }
@@ -299,23 +300,23 @@ func (o *objectives) add(at time.Time, t analytics.Tally) {
 func (o *objectives) selection() selection {
 	s := selection{deliveries.Filter{Outcome: event.Dead, Counted: true, Parties: o.parties, Paging: o.paging()}}
 	switch o.by {
-	case analytics.ByVendor:
+	case model.ByVendor:
 		s.Vendor = o.key
-	case analytics.ByCategory:
+	case model.ByCategory:
 		s.Category = o.key
-	case analytics.ByIntegration:
+	case model.ByIntegration:
 		s.Integration = o.key
-	case analytics.ByEventType:
+	case model.ByEventType:
 		s.EventType = o.key
-	case analytics.ByWedding:
+	case model.ByWedding:
 		s.WeddingID = o.key
-	case analytics.ByAgency:
+	case model.ByAgency:
 		s.Agency = o.key
-	case analytics.ByOwner:
+	case model.ByOwner:
 		s.Owner = o.key
-	case analytics.ByPublisher:
+	case model.ByPublisher:
 		s.Publisher = o.key
-	case analytics.ByOverall:
+	case model.ByOverall:
 	}
 	return s
 }
@@ -323,16 +324,16 @@ func (o *objectives) selection() selection {
 // late returns the filter for the deliveries that succeeded but missed the latency limit.
 func (o *objectives) late() selection {
 	s := o.selection()
-	s.Outcome, s.SlowerThan = event.Delivered, analytics.LatencyLimit.String()
+	s.Outcome, s.SlowerThan = event.Delivered, model.LatencyLimit.String()
 	return s
 }
 
 // causes returns the URL that explains a burn: the common causes of failures, or the list of late deliveries.
-func (o *objectives) causes(b *analytics.Burn) string {
+func (o *objectives) causes(b *model.Burn) string {
 	other := *o
 	other.span = time.Duration(b.Long.Window)
 	other.since, other.until, other.month = "", "", "" // a period with burn rates ends now
-	if b.Objective == analytics.ForLatency {
+	if b.Objective == model.ForLatency {
 		return other.late().url()
 	}
 	return other.url(o.by, o.key) + "#causes"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding/fact"
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/reports"
@@ -64,7 +64,7 @@ func (o *objectives) periodName() string {
 
 // judged returns the results that decide whether a group meets its objectives. They cover the selected period if the
 // user chose dates or a comparison, and the last 30 days otherwise.
-func (o *objectives) judged(r *analytics.SLORow) *analytics.Standing {
+func (o *objectives) judged(r *model.SLORow) *model.Standing {
 	if o.dated() || o.compare {
 		return &r.Standing
 	}
@@ -82,11 +82,11 @@ func (o *objectives) judgedName() string {
 // resultColumn is a group's results in one period.
 type resultColumn struct {
 	name     string
-	standing *analytics.Standing
+	standing *model.Standing
 }
 
 // columns returns the periods that the table shows for a group.
-func (o *objectives) columns(r *analytics.SLORow) (all []resultColumn) {
+func (o *objectives) columns(r *model.SLORow) (all []resultColumn) {
 	switch {
 	case r.Previous != nil:
 		return []resultColumn{{"Previous period", r.Previous}, {"This period", &r.Standing}}
@@ -100,7 +100,7 @@ func (o *objectives) columns(r *analytics.SLORow) (all []resultColumn) {
 }
 
 // url returns the page's URL for a dimension and key, in the current period.
-func (o *objectives) url(by analytics.Dimension, key string) string {
+func (o *objectives) url(by model.Dimension, key string) string {
 	query := map[string]string{"by": string(by), "key": key, "since": o.sought().Since, "until": o.until, "month": o.month, "timeZone": o.zone}
 	query["owner"], query["publisher"] = o.supplier, o.parties.Publisher
 	if o.compare {

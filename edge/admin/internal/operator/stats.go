@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -17,7 +17,7 @@ const lastMinutes = 5
 // pace holds the current delivery statistics of everything that the visitor may see.
 type pace struct {
 	perSecond float64
-	success   analytics.SLI
+	success   model.SLI
 	total     uint64
 	silent    []string // nodes that did not respond
 	wrong     string   // why the statistics are unavailable
@@ -33,11 +33,11 @@ func (h *Handler) pace(v *site.Visit) pace {
 }
 
 // byReach returns the broadest dimension that the visitor may query. A limited key can query only by integration.
-func byReach(v *site.Visit) analytics.Dimension {
+func byReach(v *site.Visit) model.Dimension {
 	if v.Caller().Limited() {
-		return analytics.ByIntegration
+		return model.ByIntegration
 	}
-	return analytics.ByOverall
+	return model.ByOverall
 }
 
 func findPace(v *site.Visit) (pace, error) {
@@ -46,11 +46,11 @@ func findPace(v *site.Visit) (pace, error) {
 		return pace{}, err
 	}
 	p := pace{silent: report.Silent}
-	var sum analytics.Tally
+	var sum model.Tally
 	for _, r := range report.Rows {
 		sum.Add(r.Tally)
 	}
-	p.total, p.success = sum.Total, analytics.NewSLI(analytics.ForSuccess, sum)
+	p.total, p.success = sum.Total, model.NewSLI(model.ForSuccess, sum)
 	switch {
 	case report.Pace != nil:
 		p.perSecond = report.Pace.DeliveriesPerSecond
@@ -64,7 +64,7 @@ func findPace(v *site.Visit) (pace, error) {
 const budgetEvery = 10 * time.Second
 
 // worst returns the burn with the highest long-window rate, preferring those that are burning.
-func worst(burn []analytics.Burn) (worst analytics.Burn) {
+func worst(burn []model.Burn) (worst model.Burn) {
 	for i, one := range burn {
 		firstBurning := one.Burning && !worst.Burning
 		faster := one.Burning == worst.Burning && one.Long.Rate > worst.Long.Rate
@@ -76,9 +76,9 @@ func worst(burn []analytics.Burn) (worst analytics.Burn) {
 }
 
 // worstOfEach returns the worst burn of each objective.
-func worstOfEach(burn []analytics.Burn) []analytics.Burn {
-	return lists.Map([]analytics.Objective{analytics.ForSuccess, analytics.ForLatency}, func(o analytics.Objective) analytics.Burn {
-		return worst(slices.DeleteFunc(slices.Clone(burn), func(b analytics.Burn) bool { return b.Objective != o }))
+func worstOfEach(burn []model.Burn) []model.Burn {
+	return lists.Map([]model.Objective{model.ForSuccess, model.ForLatency}, func(o model.Objective) model.Burn {
+		return worst(slices.DeleteFunc(slices.Clone(burn), func(b model.Burn) bool { return b.Objective != o }))
 	})
 }
 

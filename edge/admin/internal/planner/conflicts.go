@@ -42,7 +42,7 @@ func (h *Handler) dismissConflict(v *site.Visit) (templ.Component, error) {
 		}
 	}
 	return settled(cmp.Or(map[string]string{
-		"problem": "Problem dismissed.", "warning": "Warning dismissed. It returns if the times change.", facts.Disputed: "Proposal dismissed. Nothing has changed.",
+		"problem": "Problem dismissed.", "warning": "Warning dismissed. It returns if the times change.", facts.Disputed: "Proposal dismissed. The current value stays.",
 	}[v.PostFormValue("kind")], "Conflict dismissed. The current value stays."), err)
 }
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/analytics/model"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/op"
 	"github.com/wedsync/wedsync/edge/service/deliveries"
@@ -121,7 +121,7 @@ func remedy(v *Visit, i *alerts.Incident) (to, name string) {
 	case (i.Kind == alerts.Failing || i.Kind == alerts.Ceiling) && v.May(access.DeadRead):
 		return URL(DeadPath, map[string]string{"vendor": i.Vendor, "integration": i.Integration}), "Show failed deliveries"
 	case i.Kind == alerts.Late && i.Waiting == 0 && v.May(access.DeliveriesRead):
-		slow := map[string]string{"vendor": i.Vendor, "outcome": string(event.Delivered), "slower": analytics.LatencyLimit.String()}
+		slow := map[string]string{"vendor": i.Vendor, "outcome": string(event.Delivered), "slower": model.LatencyLimit.String()}
 		return URL(DeliveriesPath, slow), "Show late deliveries"
 	case i.Waiting > 0 && v.May(access.DeliveriesRead):
 		return URL(DeliveriesPath, map[string]string{"outcome": WaitingOutcome, "vendor": i.Vendor, "integration": i.Integration}), "Show affected weddings"

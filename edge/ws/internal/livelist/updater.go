@@ -12,7 +12,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/logerr"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const (
@@ -196,7 +197,7 @@ func (u *Updater) readRows(ctx context.Context) error {
 	err := group.Wait()
 
 	// While the whole log is unavailable, a list would open without its weddings.
-	outage := ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) && !errors.Is(err, journal.ErrDamaged)
+	outage := ctx.Err() != nil || errors.Is(err, stream.ErrUnavailable) && !errors.Is(err, logerr.ErrDamaged)
 	for i, key := range due {
 		if !results[i].loaded {
 			u.doubtful.add(key)

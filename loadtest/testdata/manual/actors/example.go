@@ -1,4 +1,4 @@
-// This is actors/example_test.go of release 1.7.
+// This is actors/example_test.go of release 1.8.
 
 package example
 
@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -239,7 +240,7 @@ func ExampleSystem_notifications() {
 	}
 	fmt.Println("told:", sim.Counts().Distinct)
 	p := must(e.system.Preview(ev, "whatsapp"))
-	fmt.Println(p.Mapping, p.Sends, p.Reason == actors.ReasonHeld)
+	fmt.Println(p.Mapping, p.Sends, p.Reason == routing.ReasonScheduled)
 	// Output:
 	// told: 2
 	// couple true false

@@ -1,4 +1,4 @@
-// This is actors/adapter/example_test.go of release 1.7.
+// This is actors/adapter/example_test.go of release 1.8.
 
 package example
 
@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -34,7 +35,7 @@ var moved = event.Event{
 }
 
 // connection connects to a simulator.
-func connection(vendor vendors.Vendor) adapter.Connection {
+func connection(vendor vendors.Vendor) contract.Connection {
 	in, secrets := vendor.Integration("example")
 	return must(must(adapter.Lookup(in.Vendor)).Connect(in, secrets))
 }
@@ -48,7 +49,7 @@ func ExampleConnection_Encode() {
 	other := moved
 	other.Type = "cake.chosen"
 	_, err := connection(sims.StudioCloud).Encode(&other)
-	fmt.Println(errors.Is(err, adapter.ErrUnsupported))
+	fmt.Println(errors.Is(err, contract.ErrUnsupported))
 	// Output:
 	// {"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill"}
 	// true
@@ -94,9 +95,9 @@ func ExampleReceiver() {
 	ctx := context.Background()
 	sims := must(vendors.StartAll(ctx, vendors.Config{}))
 	defer sims.Close()
-	receiver := connection(sims.VenueMaster).(adapter.Receiver)
+	receiver := connection(sims.VenueMaster).(contract.Receiver)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		in := &adapter.Inbound{Header: r.Header, Body: must(io.ReadAll(r.Body))}
+		in := &contract.Inbound{Header: r.Header, Body: must(io.ReadAll(r.Body))}
 		if _, err := receiver.Verify(in, time.Now()); err != nil {
 			fmt.Println("refused:", err)
 			w.WriteHeader(http.StatusUnauthorized)

@@ -138,6 +138,7 @@ var _ interface {
 	GetTwins(ctx context.Context, id string, params *GetTwinsParams) (result PageTwin, err error)
 	GetWedding(ctx context.Context, id string, params *GetWeddingParams) (result Wedding, err error)
 	GetWeddingHistory(ctx context.Context, id string, params *GetWeddingHistoryParams) (result PageChangedFact, err error)
+	GiveUpDelivery(ctx context.Context, id string, params *GiveUpDeliveryParams) error
 	GoProfile(ctx context.Context, name string, params *GoProfileParams) (result io.ReadCloser, err error)
 	History(ctx context.Context, name string, params *HistoryParams) (result History, err error)
 	ImportContacts(ctx context.Context, body ContactImport, params *ImportContactsParams) (result ContactImportReport, err error)
@@ -171,6 +172,7 @@ var _ interface {
 	PatchWedding(ctx context.Context, id string, body WeddingPatch, params *PatchWeddingParams) (result PatchedWedding, err error)
 	PauseIntegration(ctx context.Context, id string, body PauseInputBody, params *PauseIntegrationParams) (result Integration, err error)
 	Presence(ctx context.Context, name string, params *PresenceParams) (result Presence, err error)
+	PreviewDeadLetter(ctx context.Context, seq uint64, body TriedSettings, params *PreviewDeadLetterParams) (result WebhookPreview, err error)
 	PreviewIntegration(ctx context.Context, id string, body PreviewedEvent, params *PreviewIntegrationParams) (result Preview, err error)
 	PreviewMapping(ctx context.Context, body PreviewMappingInputBody, params *PreviewMappingParams) (result Comparison, err error)
 	Problems(ctx context.Context, params *ProblemsParams) (result PageKind, err error)
@@ -197,6 +199,8 @@ var _ interface {
 	RemovePerson(ctx context.Context, id string, params *RemovePersonParams) error
 	ReplayDeadLetter(ctx context.Context, seq uint64, params *ReplayDeadLetterParams) (result Replayed, err error)
 	ReplayDeadLetters(ctx context.Context, body ReplayManyInputBody, params *ReplayDeadLettersParams) (result ReplayedMany, err error)
+	ResendDelivery(ctx context.Context, id string, params *ResendDeliveryParams) (result Resent, err error)
+	ResendIntegration(ctx context.Context, id string, body ResendInputBody, params *ResendIntegrationParams) (result ResendProgress, err error)
 	ResetBreaker(ctx context.Context, id string, params *ResetBreakerParams) (result Health, err error)
 	ResumeIntegration(ctx context.Context, id string, params *ResumeIntegrationParams) (result Integration, err error)
 	RetireSecrets(ctx context.Context, id string, params *RetireSecretsParams) (result Integration, err error)

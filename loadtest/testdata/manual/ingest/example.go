@@ -1,4 +1,4 @@
-// This is edge/ingest/example_test.go of release 1.7.
+// This is edge/ingest/example_test.go of release 1.8.
 
 package example
 

@@ -1,4 +1,4 @@
-// This is cmd/wedsync/node/example_test.go of release 1.7.
+// This is cmd/wedsync/node/example_test.go of release 1.8.
 
 package example
 
