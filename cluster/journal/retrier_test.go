@@ -15,6 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -83,7 +84,7 @@ func TestPatientContextSharesOneLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.stop()
-	fresh, cancel := context.WithCancel(journal.Patient(t.Context()))
+	fresh, cancel := context.WithCancel(stream.Patient(t.Context()))
 	defer cancel()
 	waits := startWaitingAppend(fresh, t, j, reg, newEvent("a:b"))
 	ctx := journal.PatientSince(t.Context(), time.Now().Add(-patience))
@@ -211,6 +212,7 @@ func TestRetrierGivesUpAfterPatience(t *testing.T) {
 // Waiting writes are limited in number and in bytes.
 func TestRetrierIsBounded(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	const beyond = 20
 	for name, c := range map[string]struct{ size, room int }{
 		"number": {1, journal.MaxWaiting},
@@ -287,11 +289,11 @@ func TestPatientBucket(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b = b.Patient()
 	revision, err := b.Create(t.Context(), "k", []byte("1"))
 	if err != nil {
 		t.Fatal(err)
 	}
+	b = b.Patient()
 	n.stop()
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -312,11 +314,15 @@ func TestPatientBucket(t *testing.T) {
 	awaitWaiting(t, reg, 3)
 	n.start()
 	wg.Wait()
-	if _, err := b.Update(t.Context(), "k", []byte("3"), revision); err != nil {
+	// A retry conflicts with its own first attempt if only the acknowledgement was lost.
+	if _, err := b.Update(t.Context(), "k", []byte("3"), revision); err != nil && !errors.Is(err, journal.ErrConflict) {
 		t.Errorf("Update: %v", err)
 	}
 	if _, err := b.Update(t.Context(), "k", nil, revision); !errors.Is(err, journal.ErrConflict) {
 		t.Errorf("Update of what has changed: %v, want ErrConflict", err)
+	}
+	if v, err := b.Get(t.Context(), "k"); err != nil || string(v.Data) != "3" {
+		t.Errorf("Get after the updates: %+v, %v, want the first update's value", v, err)
 	}
 	if _, err := b.Get(t.Context(), "none"); !errors.Is(err, journal.ErrNotFound) {
 		t.Errorf("Get of nothing: %v, want ErrNotFound", err)
@@ -363,6 +369,7 @@ func TestAcknowledgementLost(t *testing.T) {
 
 func TestAScanOutlastsAnElection(t *testing.T) {
 	t.Parallel()
+	testkit.Variant(t)
 	j := open(t)
 	var want []uint64
 	for range 5 {
