@@ -76,6 +76,8 @@ func TestOnlyMappedAddressesStayOnThePage(t *testing.T) {
 	s.send(http.MethodPatch, "/api/weddings/w1", testkit.NextYear(`{"start":"YYYY-06-22T15:00:00Z"}`))
 	s.planner.await("/admin/wedding/w1", "office@example.com", "22 June", "Up to date") // once told, she is kept up to date
 	s.send(http.MethodDelete, "/api/mappings/office", "")
+	s.send(http.MethodPatch, "/api/weddings/w1", testkit.NextYear(`{"start":"YYYY-06-29T15:00:00Z"}`))
+	s.planner.await("/admin/wedding/w1", "29 June")
 	s.planner.get("/admin/wedding/w1").hides(t, "office@example.com")
 }
 
