@@ -202,7 +202,10 @@ func TestQueueShareIgnoresFinishedDeliveries(t *testing.T) {
 // An owner's newest dead letters replace its oldest, including those of an integration that it has deleted.
 func TestDeadShareEvictsOnlyTheOwnersOldest(t *testing.T) {
 	t.Parallel()
-	n, s := startAs(t, node{deadBytes: smallPart, now: time.Now}), newSink(t)
+	clock := &wall{}
+	clock.set(t, "2027-06-14T03:00:00+02:00") // the wedding is over, so no introduction to the second system is dead-lettered too
+	clock.run()
+	n, s := startAs(t, node{deadBytes: smallPart, wall: clock}), newSink(t)
 	s.answers(always(http.StatusUnprocessableEntity))
 	n.connect("band", s)
 	n.connect("first", s, ownedBySupplier("studio"))

@@ -68,8 +68,13 @@ func (s *markerStores) check(err error) {
 
 func (s *markerStores) searchLog(found map[string]string) {
 	s.t.Helper()
-	names := s.log.StreamNames(s.t.Context())
-	for name := range names.Name() {
+	var names []string
+	lister := s.log.StreamNames(s.t.Context()) // it times out after five seconds, and the search can take longer
+	for name := range lister.Name() {
+		names = append(names, name)
+	}
+	s.check(lister.Err())
+	for _, name := range names {
 		stream, err := s.log.Stream(s.t.Context(), name)
 		s.check(err)
 		for seq := uint64(1); ; {
@@ -88,7 +93,6 @@ func (s *markerStores) searchLog(found map[string]string) {
 			seq = m.Sequence + 1
 		}
 	}
-	s.check(names.Err())
 }
 
 // uncompressed returns a message's body, with the original text if it is a compressed wedding.

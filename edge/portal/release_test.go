@@ -49,12 +49,11 @@ func TestChoosingImmediatelyReleasesWhatWasHeld(t *testing.T) {
 			flora := s.visitor(t, "flora", viaPlanner)
 			flora.post("/portal/notify/flora", form).shows(t, "Saved")
 			s.visitor(t, "dj", viaPlanner).post("/portal/notify/dj", form).shows(t, "Saved")
-			for hour := 16; hour <= 18; hour++ { // in one wedding, each would also get an update with the other's news
-				s.state(t, nil, "supplier:dashboard:flora", "timeline.updated", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":%q}`, s.at(hour)))
-				s.state(t, nil, "supplier:dashboard:dj", "timeline.updated", fmt.Sprintf(`{"coupleId":"c2","guestCount":%d}`, 100+hour))
+			for i, hour := range []int{16, 17, 18} {
+				s.state(t, nil, "couple:updates:c1", "timeline.updated", fmt.Sprintf(`{"ceremonyTime":%q}`, s.at(hour)))
+				s.awaitHeld("flora", uint64(i+1))
+				s.awaitHeld("dj", uint64(i+1))
 			}
-			s.awaitHeld("flora", 3)
-			s.awaitHeld("dj", 3)
 
 			flora.post("/portal/notify/flora", url.Values{"type": {"timeline.updated"}, "window": {"0s"}}).shows(t, "Saved")
 			if body := s.mailsTo("flora", 2)[1]; !strings.Contains(body, "Ceremony: 18:00") {
