@@ -153,7 +153,8 @@ func TestOutboxApprovalBringsNoPersonBack(t *testing.T) {
 			path := "weddings/" + id + "/participants"
 			p.has(p.get(path), fmt.Sprintf(`"id":%q`, participant))
 			p.lacks(path, "Moe")
-			p.lacks(path, "345")
+			p.lacks(path, "406 12 345")
+			p.lacks(path, "40612345")
 		}
 		p.has(p.get("weddings/w3/participants"), "Tor Vik", "346")
 		p.has(p.get("weddings/w3/schedule"), "Encore")

@@ -129,7 +129,7 @@ func TestOneCallMakesASupplierReachable(t *testing.T) {
 	}
 
 	own, _ := d.key(t, access.Key{Name: "couple", Scopes: []access.Scope{access.WeddingsRead}, Owner: map[string]string{"coupleId": "c1"}})
-	if a := d.do(t, "GET", "/api/weddings/c1/participants", "", as(own)...); a.status != http.StatusOK || strings.Contains(a.body, "blasmusik") || strings.Contains(a.body, "664") {
+	if a := d.do(t, "GET", "/api/weddings/c1/participants", "", as(own)...); a.status != http.StatusOK || strings.Contains(a.body, "blasmusik") || strings.Contains(a.body, "1234567") {
 		t.Errorf("the couple sees %s", a.body)
 	}
 	if a := d.act("GET", "contacts", ""); a.code(t) != problem.ScopeMissing {

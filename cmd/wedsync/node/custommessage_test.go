@@ -13,6 +13,6 @@ func TestAParticipantReadsTheProductsOwnWording(t *testing.T) {
 	a.wantMail(2, "A guest has answered: Noor & Sam", "Zip: W1\r\nGuests: 2\r\nGuests 1: Name: Ana")
 
 	a.call("PUT /api/event-types/rsvp.received", `{"message":{"subject":"payload.name + ' is coming'","text":"'To ' + couple","link":"'https://app.test/rsvp'"}}`)
-	a.announce("supplier:dashboard:1", "rsvp.received", `"name":"Ben","zip":"W2"`)
-	a.wantMail(3, "Subject: Ben is coming\r\n", "To Noor & Sam", `"https://app.test/rsvp"`, "!W2", "!app.test/rsvp/unsubscribe")
+	a.announce("supplier:dashboard:1", "rsvp.received", `"name":"Ben","zip":"W2 4RU"`)
+	a.wantMail(3, "Subject: Ben is coming\r\n", "To Noor & Sam", `"https://app.test/rsvp"`, "!W2 4RU", "!app.test/rsvp/unsubscribe")
 }
