@@ -106,6 +106,9 @@ func SetField(payload map[string]json.RawMessage, name, value, previous string) 
 	case IsBooking(name):
 		payload["bookingId"] = fact.Text.Encode(BookingID(name))
 		return
+	case name == Status && previous == Cancelled && value == Planned: // the event's type alone reads as an ordinary move
+		payload[Status] = fact.Text.Encode(Planned)
+		return
 	case !ok:
 		return
 	case value != "":

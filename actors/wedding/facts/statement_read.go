@@ -154,6 +154,9 @@ func (s *Statement) readStatus(eventType string, payload map[string]json.RawMess
 		AddFact(s, Status, Cancelled)
 	case event.TypeWeddingDateChanged:
 		AddFact(s, Status, Planned)
+		if stated, _ := fact.Text.Read(payload[Status]); stated == Planned { // any other value is the product's own
+			delete(payload, Status)
+		}
 	case event.TypeBookingConfirmed:
 		AddFact(s, s.bookingFact(payload), Confirmed)
 	case event.TypeBookingCancelled:

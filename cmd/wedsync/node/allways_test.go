@@ -60,6 +60,7 @@ func TestAllWaysGiveEachRecipientTheSame(t *testing.T) {
 			{`"place":"Pier 4"`, "timeline.updated", `"venue":"Pier 4"`},
 			{`"start":"` + a.day(47) + `"`, "wedding.date_changed", `"ceremonyTime":"` + a.day(47) + `"`},
 			{`"status":"cancelled"`, "wedding.cancelled", `"reason":"private"`},
+			{`"status":"planned"`, "wedding.date_changed", `"ceremonyTime":"` + a.day(47) + `","status":"planned"`},
 		} {
 			if channel == "" {
 				a.step("PATCH w1", `{%s,"note":%q}`, c.patch, note)
@@ -68,14 +69,17 @@ func TestAllWaysGiveEachRecipientTheSame(t *testing.T) {
 			}
 			a.advanceTo(a.now().Add(time.Minute))
 		}
-		a.wantMailsTo(piasMailbox, 6, note, "!private")
+		a.wantMailsTo(piasMailbox, 7, note, "!private")
 		a.wantNoDeadLetters()
 		return arrivals{pia.requests(), a.subjectsTo(piasMailbox)}
 	}
 	for note, channels := range map[string][]string{"": {w1Channel, "form:details:1", "supplier:dashboard:dj"}, "Bring boots": {w1Channel}} {
 		want := play("", note)
-		if len(want.requests) != 5 {
-			t.Fatalf("five patches have caused the requests %q", want.requests)
+		if len(want.requests) != 6 {
+			t.Fatalf("six patches have caused the requests %q", want.requests)
+		}
+		if moved, revived := want.requests[3], want.requests[5]; strings.Contains(moved, "status") || !strings.Contains(revived, "planned") {
+			t.Errorf("a move is %q, and the undoing of a cancellation %q; only the latter should have a status", moved, revived)
 		}
 		for _, channel := range channels {
 			if got := play(channel, note); !slices.Equal(got.requests, want.requests) || !slices.Equal(got.subjects, want.subjects) {
@@ -114,9 +118,9 @@ func TestOnlyTheCouplesNotesTravel(t *testing.T) {
 	product.news()
 
 	a.emit("supplier:dashboard:dj", "guest_count.changed", 0, `"coupleId":"w1","guestCount":70,"notes":"Your fee"`)
-	a.wantTexts("another supplier's note", fmt.Sprint(pia.requests()), "70", "!fee")
-	a.wantTexts("the couple's channel", fmt.Sprint(product.requests()), "70", "!fee")
-	a.wantMailsTo(piasMailbox, 3, "70", "!fee")
+	a.wantTexts("another supplier's note", fmt.Sprint(pia.requests()), "70", "!Your fee")
+	a.wantTexts("the couple's channel", fmt.Sprint(product.requests()), "70", "!Your fee")
+	a.wantMailsTo(piasMailbox, 3, "70", "!Your fee")
 }
 
 func TestAProductMayAlsoTellEachSupplier(t *testing.T) {
