@@ -193,7 +193,8 @@ func (cu ChannelUpdates) missNote(s *facts.Statement, causes []*facts.Statement,
 // isOnlyNote reports whether a statement's note is meant for the team although nothing has changed. It is not if it explains a value
 // that was refused or is outdated, if it is about a booking or from a venue's system, or if its sender has chosen several channels.
 func (cu ChannelUpdates) isOnlyNote(s *facts.Statement) bool {
-	if s.Covering || s.FromVenue || s.Copies > 1 || strings.HasPrefix(s.Event.Type, "booking.") {
+	aboutOneSupplier := s.FromVenue || strings.HasPrefix(s.Event.Type, "booking.")
+	if s.Covering || aboutOneSupplier || s.Copies > 1 {
 		return false
 	}
 	return cu.w.Snapshot().Restates(s)

@@ -64,10 +64,14 @@ func (cu ChannelUpdates) Underway(roles []*team.Participant, now time.Time) bool
 // MayRepeat reports whether a statement that has not been merged yet may be the second event about one change on its channel. One of
 // the two is then the wedding's, and the other the product's.
 func (cu ChannelUpdates) MayRepeat(s *facts.Statement) bool {
+	if s.PassedOn {
+		return true
+	}
 	lag := cu.w.Lags[s.Channel]
-	return s.PassedOn || lag != nil && !s.Keep && slices.ContainsFunc(s.Facts, func(f event.Fact) bool {
-		return slices.Contains(lag.PassedOn, startForDate(f.Name))
-	})
+	if lag == nil || s.Keep {
+		return false
+	}
+	return slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return slices.Contains(lag.PassedOn, startForDate(f.Name)) })
 }
 
 // SkipRepeat reports whether a delivery would tell its recipients nothing new, and notes that it is skipped if so. Unless a system has

@@ -73,7 +73,9 @@ func (a *Attempt) skipRepeat(d *event.Delivery, call *event.Call) error {
 	// The success of the last write may not be stored yet. Nothing that has followed it is then stored either.
 	unedited := a.write.recipient == last.recipient || a.system.Has(a.Written())
 	typeIsNews := a.write.subject != "" && a.write.subject != last.subject
-	if a.write.request != last.request || !unedited || typeIsNews || a.wedding.HasMessage || !onlyUpdates(d) {
+	sameRecord := a.write.request == last.request && unedited
+	saysMore := typeIsNews || a.wedding.HasMessage
+	if !sameRecord || saysMore || !onlyUpdates(d) {
 		return nil
 	}
 	a.write, a.err = last, errRepeated

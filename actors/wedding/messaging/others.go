@@ -33,13 +33,18 @@ func (ms *Messenger) lacksKept(r *tracking.Recipient) bool {
 	})
 }
 
+// needsRepair reports whether a recipient lacks a fact that is kept true, or is a person who may have a wrong value.
+func (ms *Messenger) needsRepair(r *tracking.Recipient) bool {
+	return ms.lacksKept(r) || r.Personal && ms.Tracker.InDoubt(r)
+}
+
 // correctOthers repairs what the people and the records that do not belong to a participant have been told.
 func (ms *Messenger) correctOthers(dir reach.Directory, now time.Time) {
 	if ms.Channels.Underway(nil, now) {
 		return
 	}
 	for _, r := range *ms.Recipients {
-		if !ms.isOther(r) || !ms.lacksKept(r) && (!r.Personal || !ms.Tracker.InDoubt(r)) {
+		if !ms.isOther(r) || !ms.needsRepair(r) {
 			continue
 		}
 		switch m, ok := dir.Describe(r.Address); {
