@@ -100,7 +100,7 @@ func startBusyCluster(t *testing.T) *busyCluster {
 	c.waitQueued(1)
 	c.change(earlyChanges...)
 	c.pending = combinations([]string{"digest"}, idsOf(earlyChanges...)...)
-	for _, id := range append([]string{"paused", "venue", "studio"}, downIntegrations...) {
+	for _, id := range append([]string{"paused", "venue"}, downIntegrations...) {
 		c.waitCurrent(id)
 	}
 	c.waitQueued(len(c.pending) + 1)
@@ -109,7 +109,6 @@ func startBusyCluster(t *testing.T) *busyCluster {
 	c.change(lateChanges...)
 	c.pending = append(c.pending, combinations(append([]string{"paused", "digest"}, downIntegrations...), idsOf(lateChanges...)...)...)
 	c.dead = combinations([]string{"venue"}, idsOf(lateChanges...)...)
-	c.waitCurrent("studio")
 	c.includes("integrations health", "id,state", combinations(downIntegrations, "down")...)
 	c.waitEntries(layout.Dead, len(c.dead))
 	c.waitQueued(len(c.pending) + 1)
@@ -261,6 +260,7 @@ func (c *busyCluster) change(changes ...coupleChange) {
 	for _, change := range changes {
 		c.once(exitOK, fmt.Sprintf("publish couple:updates:%s timeline.updated '%s' --id %s", change.wedding, c.payloadOf(change), change.id))
 		c.weddings[change.wedding] = change
+		c.waitAccepted("studio", change.id) // otherwise this write could have the next change too, whose own would be skipped
 	}
 }
 
