@@ -67,7 +67,8 @@ func (a agency) mergeAsRelease12() *wedding.Wedding {
 	a.must(err)
 	second, err := a.System.Weddings().Get(ctx, "wedding:2")
 	a.must(err)
-	a.crash() // no actor holds a wedding afterwards
+	a.awaitRouting() // otherwise the crash could route the events again, by mappings that are newer than they are
+	a.crash()        // no actor holds a wedding afterwards
 	store := a.Journal.Weddings()
 	a.must(store.Each(ctx, func(key string, _ []byte) error { return store.Delete(ctx, key) }))
 	merged.Absorb(second, a.now())

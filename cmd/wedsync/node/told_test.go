@@ -165,6 +165,8 @@ func TestTheUpgradeSendsNothingUntilThePlannerAsksOrTheWeddingChanges(t *testing
 	for _, supplier := range []string{"7", "8"} {
 		a.step("PUT w1/participants/"+supplier+"?notify=false", `{"name":"Supplier %[1]s","email":"%[1]s@studio.test"}`, supplier)
 	}
+	a.awaitRouting() // otherwise the upgrade could route the earlier events again, to these suppliers too
+
 	_, err := a.Journal.Append(t.Context(), &event.Event{ // the wedding waits for its other copy, so the couple are not told yet
 		V: event.Version, ID: "move", Channel: "planning", Copies: 2, Type: event.TypeTimelineUpdated, Source: "api", AcceptedAt: a.now(),
 		Payload: []byte(`{"coupleId":"w1","venue":"Old Mill"}`),
