@@ -328,7 +328,7 @@ func TestEventsWaitForAnIncompleteIntegration(t *testing.T) {
 	n.publish("studio", "a", 0, 3)
 	now := time.Now().UTC()
 	_, err = n.journal.Append(t.Context(), &event.Event{
-		V: event.Version, ID: "guests", Channel: "supplier:dashboard:studio:b", Type: event.TypeGuestCountChanged,
+		V: event.Version, ID: "guests", Channel: "supplier:dashboard:studio:a", Type: event.TypeGuestCountChanged,
 		Payload: json.RawMessage(`{"coupleId":"c1","guestCount":90}`), OccurredAt: now, AcceptedAt: now, Source: "api",
 	})
 	if err != nil {
