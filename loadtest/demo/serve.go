@@ -95,7 +95,7 @@ func (r *Receipts) letters() (all []letter) {
 // letterOf reads a mail that the simulator has accepted. ok is false for any other receipt.
 func letterOf(r vendors.Receipt) (l letter, ok bool) {
 	m, err := mail.ReadMessage(bytes.NewReader(r.Body))
-	if err != nil || !r.Taken {
+	if err != nil || !r.Taken || m.Header.Get("To") == "" { // a line of JSON reads as a header too
 		return l, false
 	}
 	subject, _ := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject")) // the node has encoded it
