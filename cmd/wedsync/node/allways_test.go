@@ -69,7 +69,8 @@ func TestAllWaysGiveEachRecipientTheSame(t *testing.T) {
 			}
 			a.advanceTo(a.now().Add(time.Minute))
 		}
-		a.wantMailsTo(piasMailbox, 7, note, "!private")
+		a.wantMailsTo(piasMailbox, 7, note)
+		a.wantTexts("the cancellation's mail", a.mailsTo(piasMailbox)[5], "ancelled", note, "!private")
 		a.wantNoDeadLetters()
 		return arrivals{pia.requests(), a.subjectsTo(piasMailbox)}
 	}
