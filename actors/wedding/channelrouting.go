@@ -89,7 +89,7 @@ func (cu ChannelUpdates) SkipRepeat(to []tracking.Address, personal bool, s *fac
 		isNews := func(f event.Fact) bool { // the cause has the note too, but perhaps under another type
 			return !r.GetsElsewhere(f, counts) && (!facts.IsDetail(f.Name) || !r.GetsEvent(isCause))
 		}
-		if slices.ContainsFunc(news, isNews) {
+		if r.AwaitsEvent(s.Stamp.Seq) || slices.ContainsFunc(news, isNews) { // an event that is routed again keeps its deliveries
 			return false
 		}
 	}

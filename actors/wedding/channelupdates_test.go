@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wedding/facts"
 	"github.com/wedsync/wedsync/actors/wedding/messaging"
+	"github.com/wedsync/wedsync/actors/wedding/tracking"
 )
 
 const (
@@ -94,6 +95,29 @@ func TestAnUpdateIsTheSameAfterACrash(t *testing.T) {
 	first, again := s.ChannelUpdates().Due(s.now), successor.ChannelUpdates().Due(s.now.Add(time.Minute))
 	if len(first) != 3 || !reflect.DeepEqual(first, again) {
 		t.Errorf("the updates are %+v and then %+v; want the DJ's introduction and the change on both channels", first, again)
+	}
+}
+
+// After a takeover, the cause and the event that passes it on are routed again, in any order. A pending delivery that was skipped
+// then would never finish, and no correction would pass it.
+func TestAPendingDeliveryIsNotSkippedWhenItIsRoutedAgain(t *testing.T) {
+	t.Parallel()
+	for _, pending := range []bool{true, false} {
+		s := channelStage(t)
+		cause := s.accept("planning", `{"venue":"Mill"}`)
+		s.Merge(s.now, cause)
+		s.now = s.now.Add(-time.Millisecond) // it has the cause's times
+		passedOn := s.accept(couplesChannel, `{"venue":"Mill"}`)
+		passedOn.PassedOn = true
+
+		desk := tracking.Address{Integration: "desk"}
+		if pending {
+			s.Track(desk, passedOn).Routed(passedOn.Content("w"))
+		}
+		s.Track(desk, cause).Begin(cause.Content("w"))
+		if skipped := s.ChannelUpdates().SkipRepeat([]tracking.Address{desk}, false, passedOn, passedOn.Content("w")); skipped == pending {
+			t.Errorf("pending = %v, and skipped = %v", pending, skipped)
+		}
 	}
 }
 

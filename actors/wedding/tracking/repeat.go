@@ -30,3 +30,8 @@ func (r *Recipient) GetsEvent(wanted func(event.Stamp) bool) bool {
 	}
 	return slices.ContainsFunc(r.Pending, func(p *Pending) bool { return wanted(p.Stamp) })
 }
+
+// AwaitsEvent reports whether the delivery of the event at a position is pending.
+func (r *Recipient) AwaitsEvent(seq uint64) bool {
+	return slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Event == seq || p.Stamp.Seq == seq && p.Correction == "" })
+}
