@@ -192,7 +192,10 @@ func TestClusterWeddingConvergesAfterATakeover(t *testing.T) {
 	goOn := c.stop("n1")
 	defer goOn()
 	release()
-	d.await("Mill Barn")
+	testkit.Eventually(t, "the stalled request", func() (string, bool) { // the event that passes Mill on may follow it
+		got := d.got()
+		return got, strings.HasPrefix(got, "Mill Barn")
+	})
 	c.owners("n2")
 	next.converged("lena4", "Mill")
 	if got := strings.Fields(d.got()); got[len(got)-1] != "Mill" || slices.Index(got, "Barn") != 1 {
