@@ -74,6 +74,26 @@ func TestRemovalIsASystemsLastEvent(t *testing.T) {
 	}
 }
 
+func TestASystemThatHasReturnedGetsEachChangeOnce(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.join("florist", "1", tracking.KindSystem)
+	n.deliver(n.move(ceremony), "system1")
+	n.remove()
+	n.sendUpdates()
+	n.join("florist", "1")
+	n.Participants[0].Notify = new(true)
+	if len(n.sendUpdates()) == 0 {
+		t.Error("the system was not told of the return")
+	}
+	c := n.move(ceremony.Add(time.Hour))
+	n.deliver(c, "system1")
+	n.deliver(c, "email1")
+	if again := n.sendUpdates(); len(again) > 0 {
+		t.Errorf("the change is followed by %+v", again)
+	}
+}
+
 func TestHeldEventDoesNotCallAPersonBackAtANewAddress(t *testing.T) {
 	t.Parallel()
 	n := newNight(t, "sms")

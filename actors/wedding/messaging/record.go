@@ -35,7 +35,8 @@ func (ms *Messenger) followMovedSystems(dir reach.Directory, now time.Time) {
 // keepsOldMark reports whether a record still says that its owner is not needed, and no delivery is about to correct that. A system's own
 // event is not sent back to it, so that happens when it confirms a booking again.
 func (ms *Messenger) keepsOldMark(r *tracking.Recipient) bool {
-	return r.Record.Marked && len(r.Pending) == 0 && ms.isNeeded(r) && !ms.Facts.Postponed()
+	hasMark := r.Record.Marked && r.Record.Destination != "" // a webhook has no record, so no write would ever remove the mark
+	return hasMark && len(r.Pending) == 0 && ms.isNeeded(r) && !ms.Facts.Postponed()
 }
 
 // isNeeded reports whether the wedding is not cancelled, and a recipient's owner still works on it.
