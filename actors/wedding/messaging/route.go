@@ -105,6 +105,9 @@ func (ms *Messenger) personLags(r *tracking.Recipient) bool {
 	if len(r.Failures) > 0 || r.Calendar == tracking.UnknownCalendar { // another of the person's addresses may work
 		return true
 	}
+	if ms.Facts.Start().IsZero() && ms.Facts.Value(facts.Place) == "" { // it is too early for introductions, unless a message has arrived
+		return true
+	}
 	b := ms.Tracker.BriefAt(r)
 	if b.EntriesCanDrift() && !b.CalendarIsCurrent(r.Calendar) {
 		return true
