@@ -55,7 +55,10 @@ func (cp *comparison) reintroduces(r *tracking.Recipient, c event.Content, chang
 	if own == nil || own.Kind != outreach.Introduction || len(changed) == 0 {
 		return false
 	}
-	return !slices.ContainsFunc(changed, func(name string) bool { return !cp.messenger.Tracker.IsCurrentAt(cp.brief, r, name) })
+	isNews := func(name string) bool {
+		return r.Delivered[name].Overtaken || !cp.messenger.Tracker.IsCurrentAt(cp.brief, r, name)
+	}
+	return !slices.ContainsFunc(changed, isNews)
 }
 
 // onlyLosesTimes reports whether a recipient's items differ only because the wedding has been postponed.
