@@ -56,6 +56,9 @@ func (ms *Messenger) repeatRemoval(r *tracking.Recipient, m tracking.Method, now
 	p := ms.Team.EverIncluding(r.Owner)
 	p = cmp.Or(p.Former, p)
 	ms.dismiss(p, m, removalOf(p), nil, now)
+	if m.Kind == tracking.KindSystem { // the participant may have returned and answered since the first one
+		ms.People.Outdate(p.PersonKey())
+	}
 }
 
 // mayReopenJob reports whether a removed participant's system still awaits an event from before the removal. The removal is in another
