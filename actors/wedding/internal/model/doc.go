@@ -9,9 +9,9 @@
 //
 // Suppliers join, leave, return, change addresses, bounce, decline, reply and confirm, also late or to old messages. Facts
 // change on one channel or on all, and are cleared or postponed. Mappings filter, some suppliers prefer one method,
-// deliveries are reordered, repeated or dead-lettered, responses are lost, and the node crashes. In three seeds of four,
-// the planner also adds, moves, reassigns and removes items, names people for the ceremony, publishes lists, and lets the
-// day run late.
+// deliveries are reordered, repeated or dead-lettered, responses are lost, and the node crashes and routes events
+// again. In three seeds of four, the planner also adds, moves, reassigns and removes items, names people for the ceremony,
+// publishes lists, and lets the day run late.
 //
 // # Rules
 //
@@ -19,7 +19,7 @@
 //     value that concerns them. Preflight does not count a person with an unread reply.
 //   - Rule 2, checked once everything is delivered: Each participant has those values or appears in preflight. One who is
 //     kept up to date, reachable and unfiltered has them, without duplicate or endless updates, and her last message at any
-//     address is true. A wedding without participants is a finding.
+//     address is true. A wedding without participants is a finding, and so is a skipped delivery that stays pending.
 //   - Rule 3, checked after every step: No decline, comment or reply is lost. Those beyond the limit are counted.
 //   - Rule 4, checked after each edit: A participant whom a change of the run sheet does not concern stays
 //     confirmed, provided that the wedding has a start. If she is up to date, she gets at most a new invitation.
@@ -34,7 +34,7 @@
 // # Scope
 //
 // Each message to a person comes from the real rule when its attempt begins. The test leaves out time zones,
-// items on other days, suppliers' own lists, digests, quiet hours, bounces that are reported after delivery, and merged
-// weddings. The season test plays a real node instead, but misses several of those bugs. It has no "maybe", no answers to
-// old messages, no end times, and no check of rule 4.
+// items on other days, suppliers' own lists, digests, quiet hours, bounces that are reported after delivery, merged
+// weddings, and events that are routed again after a removal. The season test plays a real node instead, but misses several of
+// those bugs. It has no "maybe", no answers to old messages, no end times, and no check of rule 4.
 package model

@@ -3,6 +3,7 @@ package model_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -167,7 +168,8 @@ func (m *model) snapshot() {
 	}
 }
 
-// crash replaces the wedding with its last save, and starts each attempt again.
+// crash replaces the wedding with its last save, and starts each attempt again. It routes the events again from the oldest that has
+// a pending delivery and follows the last removal.
 func (m *model) crash() {
 	m.log("the node crashes")
 	m.snapshot()
@@ -178,6 +180,13 @@ func (m *model) crash() {
 	for _, msg := range m.queue {
 		msg.begun, msg.to.troubled = false, true
 	}
+	for at := m.removedAt; at < m.routed; at++ {
+		if slices.ContainsFunc(m.queue, func(msg *message) bool { return strings.HasPrefix(msg.id, deliveryID(at)+" ") }) {
+			m.routed = at
+			break
+		}
+	}
+	m.route()
 }
 
 func must[T any](v T, err error) T {

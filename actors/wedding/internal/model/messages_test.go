@@ -89,12 +89,17 @@ func (m *model) route() {
 					r.Routed(verdict.Content)
 				}
 				if verdict.Skip == "" {
-					m.enqueue("event "+strconv.Itoa(m.routed+1), in, verdict.Content, read(ev.Type, ev.Payload))
+					m.enqueue(deliveryID(m.routed), in, verdict.Content, read(ev.Type, ev.Payload))
+				} else if m.w.Recipients.Peek(in.Address).AwaitsEvent(ev.Seq) {
+					m.fail("rule 2: event %d is skipped for %s, but stays pending", ev.Seq, in.Name)
 				}
 			}
 		})
 	}
 }
+
+// deliveryID returns the ID of the deliveries of an event, by its index.
+func deliveryID(at int) string { return "event " + strconv.Itoa(at+1) }
 
 // enqueue returns nil for an ID that the log has seen.
 func (m *model) enqueue(id string, to *inbox, c event.Content, says values) *message {
@@ -141,7 +146,10 @@ func (m *model) read(msg *message, l *messaging.MessageContent) {
 
 // correct repeats the correction's event if the mappings route it to the recipient, and else announces its values.
 func (m *model) correct(cause *message, c *tracking.Correction) {
-	to, source := cause.to, m.events[c.Stamp.Seq-1]
+	to, source := cause.to, published{}
+	if c.Stamp.Seq != 0 { // otherwise the value has only followed another, as a room does its place
+		source = m.events[c.Stamp.Seq-1]
+	}
 	announcements, contents := c.Announcements()
 	if source.to == to.supplier && to.passes(source.Type) {
 		content, _ := c.Update(&source.Event, source.statement)

@@ -64,6 +64,11 @@ func TestRareCases(t *testing.T) {
 		"a removed system has only a dead letter": {6839},
 		"an older update passes a system's newer": {23537},
 		"she lacks a fact that no invitation has": {5487, 29261, 30613},
+		"her webhook gets a change on her return": {7588},
+		"a correction has a value that followed":  {17296, 29153},
+		"a reminder precedes her introduction":    {22743, 57400, 66783},
+		"a former address overtakes her new one":  {28024},
+		"a removal is repeated after her yes":     {42255},
 	} {
 		for _, seed := range seeds {
 			if found := play(seed, nil); found != "" {
@@ -91,6 +96,7 @@ type model struct {
 	saved       []byte // its record, or nil if w has no unsaved changes
 	events      []published
 	routed      int
+	removedAt   int // the number of events at the last removal
 	queue       []*message
 	history     []*message      // all that were enqueued
 	enqueued    map[string]bool // by ID

@@ -83,6 +83,10 @@ var mutations = []mutation{
 		name: "an edit swallows a delay", file: "messaging/comparison.go", symptom: "was never told the start",
 		old: "isItems || f.Shared", bug: "isItems",
 	},
+	{
+		name: "a pending delivery is skipped after a takeover", file: "channelrouting.go", symptom: "but stays pending",
+		old: "r.AwaitsEvent(s.Stamp.Seq) || ", bug: "",
+	},
 }
 
 // apply returns the absolute path of the mutated file and its new contents.

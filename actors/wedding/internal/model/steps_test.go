@@ -208,6 +208,7 @@ func (m *model) join(s *supplier) {
 }
 
 func (m *model) leave(s *supplier) {
+	m.removedAt = len(m.events)
 	m.log("%s is removed", s.name)
 	s.active, s.left = false, true
 	for _, in := range s.inboxes {
