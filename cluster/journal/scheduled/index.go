@@ -74,7 +74,12 @@ func Cursor(s *Shard) (filter string, position func() uint64) {
 
 // updateScheduled reads the deliveries that were scheduled since the last call, and returns the entries that it added.
 func (s *Shard) updateScheduled(ctx context.Context) (added []*scheduledEntry, err error) {
-	x := &s.scheduled
+	x, client := &s.scheduled, s.store.Client
+	if x.builtAt.IsZero() { // the server must have Open's subscription before the first read, or a notice could be lost
+		if err := client.Retrier.Read(ctx, stream.TryTimeout, client.Sub.FlushWithContext); err != nil {
+			return nil, client.Fail("listening for held deliveries", err)
+		}
+	}
 	if x.outdated.Swap(false) || time.Since(x.builtAt) > rereadScheduledEvery {
 		x.mu.Lock()
 		x.builtAt, x.byDue = time.Now(), nil
@@ -84,7 +89,7 @@ func (s *Shard) updateScheduled(ctx context.Context) (added []*scheduledEntry, e
 	}
 	for n := DigestSize; n == DigestSize && err == nil; {
 		n = 0
-		err = s.store.Client.ScanLeader(ctx, s.store.Stream, s.filter(), x.read.Load(), DigestSize, func(m *jetstream.RawStreamMsg) {
+		err = client.ScanLeader(ctx, s.store.Stream, s.filter(), x.read.Load(), DigestSize, func(m *jetstream.RawStreamMsg) {
 			n++
 			x.read.Store(m.Sequence)
 			if e := x.add(m, s.store.Decode); e != nil {
@@ -92,7 +97,7 @@ func (s *Shard) updateScheduled(ctx context.Context) (added []*scheduledEntry, e
 			}
 		})
 	}
-	return added, s.store.Client.Fail("reading held deliveries", err)
+	return added, client.Fail("reading held deliveries", err)
 }
 
 // add counts a scheduled delivery. It returns the subject's entry if that is new.
