@@ -31,6 +31,8 @@ type ChannelLag struct {
 	Updated []string `json:"updated,omitempty"`
 	// PassedOn has the facts whose last change the wedding has published there, and which no other event there has stated since.
 	PassedOn []string `json:"passedOn,omitempty"`
+	// Early has the cause of each change that the channel has only from an event before that cause. Another such event may undo it.
+	Early map[string]event.Stamp `json:"early,omitempty"`
 }
 
 // MissedChange is a fact whose current value a channel lacks.
@@ -237,17 +239,36 @@ func (cu ChannelUpdates) catchUp(channel string, statements []*facts.Statement, 
 		}
 		lag.New = false
 		lag.forgetNote(s.Stamp)
+		maps.DeleteFunc(lag.Early, func(_ string, cause event.Stamp) bool { return !precedes(s, cause) })
 		for _, f := range cu.w.Interpret(s).Facts {
-			name := startForDate(f.Name)
-			lag.PassedOn = slices.DeleteFunc(lag.PassedOn, func(passed string) bool { return passed == name })
-			if c, missed := lag.Missed[name]; missed && !lag.overwrites(s, name) {
-				lag.Missed[name] = MissedChange{Known: facts.CompactValue(name, f.Value), Due: now.Add(ProductWait), Cause: c.Cause}
-			}
+			lag.hear(s, f, now)
 		}
 		if s.Stamp.Seq > lag.Seq {
 			lag.Seq, lag.Updated = 0, nil
 		}
 	}
+}
+
+// hear notes one value of a statement on the channel.
+func (lag *ChannelLag) hear(s *facts.Statement, f event.Fact, now time.Time) {
+	name := startForDate(f.Name)
+	lag.PassedOn = slices.DeleteFunc(lag.PassedOn, func(passed string) bool { return passed == name })
+	c, missed := lag.Missed[name]
+	if !missed {
+		c.Cause, missed = lag.Early[name]
+	}
+	if !missed || lag.overwrites(s, name) {
+		return
+	}
+	collect.Put(&lag.Missed, name, MissedChange{Known: facts.CompactValue(name, f.Value), Due: now.Add(ProductWait), Cause: c.Cause})
+	if precedes(s, c.Cause) {
+		collect.Put(&lag.Early, name, c.Cause)
+	}
+}
+
+// precedes reports whether a statement is earlier in the log than a cause, and is no copy of it.
+func precedes(s *facts.Statement, cause event.Stamp) bool {
+	return s.Stamp.Seq < cause.Seq && !facts.SamePublish(s.Stamp, cause)
 }
 
 // forget drops the changes that some channels no longer lack. An update that was due may be in the log although the wedding has not
@@ -283,6 +304,6 @@ func (cu ChannelUpdates) forget(channels []string, before earlierState, now time
 		}
 	}
 	maps.DeleteFunc(cu.w.Lags, func(_ string, lag *ChannelLag) bool {
-		return len(lag.Missed)+len(lag.Notes)+len(lag.PassedOn) == 0 && lag.Seq == 0 && !lag.New
+		return len(lag.Missed)+len(lag.Notes)+len(lag.PassedOn)+len(lag.Early) == 0 && lag.Seq == 0 && !lag.New
 	})
 }

@@ -2,6 +2,7 @@ package wedding_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -79,6 +80,32 @@ func TestAnUpdateThatOverwritesANewerEventIsCorrected(t *testing.T) {
 		s.wantChannelUpdates(want...)
 		s.Merge(s.now, late) // as after a takeover
 		s.wantChannelUpdates()
+	}
+}
+
+// The florist is told Barn and then Mill, and the DJ then Barn. Channels are routed independently, and again after a takeover.
+func TestAChannelEndsOnTheLastValueInAnyOrderOfRouting(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		order []int
+		want  []string
+	}{
+		{[]int{0, 1, 2}, []string{`"venue":"Barn"`}},
+		{[]int{2, 0, 1}, []string{`"venue":"Barn"`}},
+		{[]int{0, 1, 2, 0, 1}, []string{`"venue":"Barn"`}},
+		{[]int{2, 0}, nil},
+	} {
+		t.Run(fmt.Sprint(c.order), func(t *testing.T) {
+			t.Parallel()
+			s := channelStage(t)
+			events := []*facts.Statement{
+				s.accept(floristsChannel, `{"venue":"Barn"}`), s.accept(floristsChannel, `{"venue":"Mill"}`), s.accept("planning", `{"venue":"Barn"}`),
+			}
+			for _, i := range c.order {
+				s.Merge(s.now, events[i])
+			}
+			s.wantChannelUpdates(c.want...)
+		})
 	}
 }
 

@@ -120,6 +120,7 @@ func (s *scrubber) lag(channel string, lag *ChannelLag) bool {
 	isBooking := func(name string) bool { return s.finds("booking", name) }
 	lag.Updated = slices.DeleteFunc(lag.Updated, isBooking)
 	lag.PassedOn = slices.DeleteFunc(lag.PassedOn, isBooking)
+	maps.DeleteFunc(lag.Early, func(name string, _ event.Stamp) bool { return isBooking(name) })
 	for name, c := range lag.Missed {
 		if isBooking(name) {
 			delete(lag.Missed, name)
