@@ -93,10 +93,17 @@ func (cu ChannelUpdates) SkipRepeat(to []tracking.Address, personal bool, s *fac
 			return false
 		}
 	}
+	if len(news) == 0 {
+		return false
+	}
 	for _, a := range to {
-		if r := cu.w.Recipients.Peek(a); !r.Personal && len(r.Pending) == 0 {
+		r := cu.w.Recipients.Peek(a)
+		if !r.Personal && len(r.Pending) == 0 {
 			r.Stated(event.Content{Facts: news}) // the values must still win against older ones
 		}
+		if !r.Personal && !s.PassedOn { // MayRepeat is false if it is routed again, and it must not become pending then
+			r.Finished = max(r.Finished, s.Stamp.Seq)
+		}
 	}
-	return len(news) > 0 && len(to) > 0
+	return len(to) > 0
 }

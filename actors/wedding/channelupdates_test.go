@@ -148,6 +148,25 @@ func TestAPendingDeliveryIsNotSkippedWhenItIsRoutedAgain(t *testing.T) {
 	}
 }
 
+// The integration discards such a repeat without a report if its lane has moved on.
+func TestASkippedDeliveryDoesNotBecomePendingWhenItIsRoutedAgain(t *testing.T) {
+	t.Parallel()
+	s := channelStage(t)
+	first, second := s.accept(floristsChannel, `{"venue":"Mill"}`), s.accept(floristsChannel, `{"venue":"Mill"}`)
+	s.Merge(s.now, first)
+	s.deliver(first.Content("w"), "system1")
+	to := tracking.Address{Integration: "system1"}
+	if !s.ChannelUpdates().SkipRepeat([]tracking.Address{to}, false, second, second.Content("w")) {
+		t.Fatal("the second event is not skipped")
+	}
+	later := s.accept(floristsChannel, `{"venue":"Barn"}`)
+	s.route(second.Content("w"), "system1")
+	s.route(later.Content("w"), "system1")
+	if r := s.Recipients.Peek(to); r.AwaitsEvent(second.Stamp.Seq) || !r.AwaitsEvent(later.Stamp.Seq) {
+		t.Errorf("%d deliveries are pending, want only the later event's", len(r.Pending))
+	}
+}
+
 func TestOnlyAChangeThatTheProductAddressesToASupplierWaits(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
