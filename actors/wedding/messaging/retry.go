@@ -56,7 +56,7 @@ func (ms *Messenger) repeatRemoval(r *tracking.Recipient, m tracking.Method, now
 	p := ms.Team.EverIncluding(r.Owner)
 	p = cmp.Or(p.Former, p)
 	ms.dismiss(p, m, removalOf(p), nil, now)
-	if m.Kind == tracking.KindSystem { // the participant may have returned and answered since the first one
+	if m.Kind == tracking.KindSystem { // even if the participant has since returned, answered and been removed silently
 		ms.People.Outdate(p.PersonKey())
 	}
 }

@@ -105,7 +105,7 @@ func (ms *Messenger) personLags(r *tracking.Recipient) bool {
 	if len(r.Failures) > 0 || r.Calendar == tracking.UnknownCalendar { // another of the person's addresses may work
 		return true
 	}
-	if ms.Facts.Start().IsZero() && ms.Facts.Value(facts.Place) == "" { // it is too early for introductions, unless a message has arrived
+	if ms.Facts.Start().IsZero() && ms.Facts.Value(facts.Place) == "" { // without them, only a message that has arrived makes an introduction due
 		return true
 	}
 	b := ms.Tracker.BriefAt(r)
