@@ -352,7 +352,7 @@ func TestBackupThatCannotBeWritten(t *testing.T) {
 	j := open(t)
 	u := populate(t, j)
 	broken := errors.New("no space left on device")
-	for _, file := range []string{"EV.snapshot", backup.ManifestFile} {
+	for _, file := range []string{"EV.snapshot", "KV_config.snapshot", backup.ManifestFile} {
 		for name, fail := range map[string]func() (io.Writer, error){
 			"created": func() (io.Writer, error) { return nil, broken },
 			"written": func() (io.Writer, error) { return failingWriter{broken}, nil },

@@ -64,7 +64,7 @@ func (cp *Copier) Backup(ctx context.Context, online bool, create func(file stri
 			}
 			list = &m.Weddings
 		}
-		s, err := cp.backUp(ctx, name, create, report)
+		s, err := cp.backUp(ctx, name, online, create, report)
 		if err != nil {
 			return cp.Conns.Fail("backing up "+name, err)
 		}
@@ -89,16 +89,22 @@ func (cp *Copier) Backup(ctx context.Context, online bool, create func(file stri
 }
 
 // backUp copies one stream.
-func (cp *Copier) backUp(ctx context.Context, name string, create func(string) (io.Writer, error), report func(Progress)) (BackedUpStream, error) {
+func (cp *Copier) backUp(
+	ctx context.Context, name string, online bool, create func(string) (io.Writer, error), report func(Progress),
+) (BackedUpStream, error) {
 	w, err := create(snapshotFile(name))
 	if err != nil {
 		return BackedUpStream{}, err
 	}
 	t := NewTally(snapshotFile(name), report)
 	sum := sha256.New()
+	snapshot := cp.snapshot
+	if online && replacesMessages(name) {
+		snapshot = cp.snapshotToEnd
+	}
 	var s BackedUpStream
 	err = cp.ReadVerified(ctx, name, func() (err error) {
-		s, err = cp.snapshot(ctx, name, io.MultiWriter(w, sum, t))
+		s, err = snapshot(ctx, name, io.MultiWriter(w, sum, t))
 		return err
 	})
 	if err != nil {

@@ -28,9 +28,30 @@ const epochGap = 1 << 20
 const stateEntry = "state.json"
 
 // RewriteSnapshot copies a snapshot, with a gap before its next sequence. Unless shards is 0, it also changes the subjects
-// for that number of shards. Each message is an entry whose name is its subject, and an entry without a name ends the
+// for that number of shards.
+func RewriteSnapshot(to io.Writer, snapshot io.Reader, gap uint64, shards int) error {
+	return copySnapshot(to, snapshot, func(_ *archive.Writer, head *archive.Header, payload io.Reader) (io.Reader, error) {
+		switch {
+		case head.Sequence > 0 && shards > 0:
+			head.Name = ReshardSubject(head.Name, shards)
+		case head.Sequence == 0 && head.Name == stateEntry && gap > 0:
+			state, err := stateWithGap(payload, gap)
+			if err != nil {
+				return nil, fmt.Errorf("%w: the snapshot's state: %s", logerr.ErrForeign, err.Error())
+			}
+			head.PayloadSize = int64(len(state))
+			return bytes.NewReader(state), nil
+		}
+		return payload, nil
+	})
+}
+
+// entryEditor returns the payload to copy for an entry. It may change the header, and write further entries first.
+type entryEditor func(out *archive.Writer, head *archive.Header, payload io.Reader) (io.Reader, error)
+
+// copySnapshot copies a snapshot's entries. Each message is an entry whose name is its subject, and an entry without a name ends the
 // snapshot.
-func RewriteSnapshot(to io.Writer, snapshot io.Reader, gap uint64, shards int) (err error) {
+func copySnapshot(to io.Writer, snapshot io.Reader, edit entryEditor) (err error) {
 	compressed := s2.NewWriter(to)
 	defer func() { err = errors.Join(err, compressed.Close()) }()
 	in, out := archive.NewReader(s2.NewReader(snapshot)), archive.NewWriter(compressed)
@@ -43,16 +64,9 @@ func RewriteSnapshot(to io.Writer, snapshot io.Reader, gap uint64, shards int) (
 		if err != nil {
 			return fmt.Errorf("%w: cannot read the snapshot; was it made by an older NATS server? %s", logerr.ErrForeign, err.Error()) // io.EOF would look like its end
 		}
-		var payload io.Reader = in
-		if first && gap > 0 {
-			state, err := stateWithGap(in, gap)
-			if err != nil {
-				return fmt.Errorf("%w: the snapshot's state: %s", logerr.ErrForeign, err.Error())
-			}
-			head.PayloadSize, payload = int64(len(state)), bytes.NewReader(state)
-		}
-		if head.Sequence > 0 && shards > 0 {
-			head.Name = ReshardSubject(head.Name, shards)
+		payload, err := edit(out, head, in)
+		if err != nil {
+			return err
 		}
 		if err := out.WriteHeader(head); err != nil {
 			return err
