@@ -31,7 +31,8 @@ type ChannelLag struct {
 	Updated []string `json:"updated,omitempty"`
 	// PassedOn has the facts whose last change the wedding has published there, and which no other event there has stated since.
 	PassedOn []string `json:"passedOn,omitempty"`
-	// Early has the cause of each change that the channel has only from an event before that cause. Another such event may undo it.
+	// Early has, by fact, the cause of a change whose value an earlier event on the channel happened to state. The channel misses the
+	// change after all if another event between the two states a different value.
 	Early map[string]event.Stamp `json:"early,omitempty"`
 }
 

@@ -101,7 +101,7 @@ func (cu ChannelUpdates) SkipRepeat(to []tracking.Address, personal bool, s *fac
 		if !r.Personal && len(r.Pending) == 0 {
 			r.Stated(event.Content{Facts: news}) // the values must still win against older ones
 		}
-		if !r.Personal && !s.PassedOn { // MayRepeat is false if it is routed again, and it must not become pending then
+		if !r.Personal && !s.PassedOn { // a second routing would not skip the product's event, and must not leave it pending
 			r.Finished = max(r.Finished, s.Stamp.Seq)
 		}
 	}

@@ -36,7 +36,12 @@ func (ms *Messenger) followMovedSystems(dir reach.Directory, now time.Time) {
 // event is not sent back to it, so that happens when it confirms a booking again.
 func (ms *Messenger) keepsOldMark(r *tracking.Recipient) bool {
 	hasMark := r.Record.Marked && r.Record.Destination != "" // a webhook has no record, so no write would ever remove the mark
-	return hasMark && len(r.Pending) == 0 && ms.isNeeded(r) && !ms.Facts.Postponed()
+	return hasMark && len(r.Pending) == 0 && ms.isExpected(r)
+}
+
+// isExpected reports whether a recipient's owner is needed, and the wedding is not postponed.
+func (ms *Messenger) isExpected(r *tracking.Recipient) bool {
+	return ms.isNeeded(r) && !ms.Facts.Postponed()
 }
 
 // isNeeded reports whether the wedding is not cancelled, and a recipient's owner still works on it.

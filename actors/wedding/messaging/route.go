@@ -105,8 +105,8 @@ func (ms *Messenger) personLags(r *tracking.Recipient) bool {
 	if len(r.Failures) > 0 || r.Calendar == tracking.UnknownCalendar { // another of the person's addresses may work
 		return true
 	}
-	if ms.Facts.Start().IsZero() && ms.Facts.Value(facts.Place) == "" { // without them, only a message that has arrived makes an introduction due
-		return true
+	if ms.Facts.Start().IsZero() && ms.Facts.Value(facts.Place) == "" {
+		return true // such a wedding introduces itself at the preferred address once any message has reached the person
 	}
 	b := ms.Tracker.BriefAt(r)
 	if b.EntriesCanDrift() && !b.CalendarIsCurrent(r.Calendar) {
